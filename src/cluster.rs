@@ -10,9 +10,11 @@ mod platform;
 mod relations;
 mod remedies;
 
-use std::collections::{BTreeSet, HashMap, HashSet};
+use std::collections::BTreeSet;
 use std::ops::Deref;
 use std::sync::OnceLock;
+
+use foldhash::{HashMap, HashSet};
 
 pub use handles::{ContainerRef, Of, WorkloadRef};
 pub use numbers::answers::ProbeOf;
@@ -118,6 +120,8 @@ pub struct Cluster<'o> {
     deaf: Vec<OnceLock<Vec<(u32, DeafProgram)>>>,
     /// The number of the Service through which clients reach each workload, likewise.
     exposures: Vec<OnceLock<Option<u32>>>,
+    /// The same for each of its regular containers.
+    reached: Vec<OnceLock<Box<[Option<u32>]>>>,
     /// Whether Services send clients' traffic, by their numbers.
     traffic: Vec<OnceLock<bool>>,
     /// Why somebody relies on each workload, likewise.
@@ -128,9 +132,13 @@ pub struct Cluster<'o> {
     /// The Namespaces, by their names.
     namespaces: OnceLock<HashMap<String, Vec<u32>>>,
     /// The ServiceMonitors.
-    monitors: OnceLock<Vec<u32>>,
+    monitors: OnceLock<ByFolder>,
     /// The kustomizations.
-    kustomizations: OnceLock<Vec<u32>>,
+    kustomizations: OnceLock<ByFolder>,
+    /// Whether one of them writes labels into selectors.
+    labels_selectors: OnceLock<bool>,
+    /// Which of the problems are about fields that Kubernetes does not know.
+    misspelled: OnceLock<Vec<usize>>,
     /// What the project's owner asks for.
     demand: Demand,
     /// What he does for most of its workloads.
@@ -271,6 +279,7 @@ impl<'o> Cluster<'o> {
             hooks: objects.iter().map(|_| OnceLock::new()).collect(),
             deaf: objects.iter().map(|_| OnceLock::new()).collect(),
             exposures: objects.iter().map(|_| OnceLock::new()).collect(),
+            reached: objects.iter().map(|_| OnceLock::new()).collect(),
             traffic: objects.iter().map(|_| OnceLock::new()).collect(),
             reliances: objects.iter().map(|_| OnceLock::new()).collect(),
             namesakes: OnceLock::new(),
@@ -288,6 +297,8 @@ impl<'o> Cluster<'o> {
             syncs: Vec::new(),
             monitors: OnceLock::new(),
             kustomizations: OnceLock::new(),
+            labels_selectors: OnceLock::new(),
+            misspelled: OnceLock::new(),
             purposes,
             dump,
             workloads_by_folder: OnceLock::new(),
@@ -304,7 +315,7 @@ impl<'o> Cluster<'o> {
             problems,
             unused_ignores: Vec::new(),
             relations,
-            left_scales: HashSet::new(),
+            left_scales: HashSet::default(),
             is_open: false,
         }
     }
@@ -399,7 +410,7 @@ impl<'o> Cluster<'o> {
         let seeds = (0..).zip(&self.objects).filter(|(_, object)| files.contains(&object.span.source));
         let reached = self.relations.reach(seeds.map(|(id, _)| id));
         self.spoken_of = ByKind::new(reached, &self.objects, &self.relations);
-        self.problems = problems;
+        self.speak_of_problems(problems);
     }
 
     /// Lets rules go only through some objects, and whatever is related to one of them. Answers with the places of all of
@@ -415,6 +426,7 @@ impl<'o> Cluster<'o> {
     /// Says what could not be understood.
     pub(crate) fn speak_of_problems(&mut self, problems: Vec<&'o Problem>) {
         self.problems = problems;
+        self.misspelled = OnceLock::new();
     }
 }
 

@@ -122,7 +122,7 @@ impl Source {
     /// The folder that it is in, with a `/` behind it; empty for the top folder.
     pub fn folder(&self) -> &str {
         let location = self.location();
-        location.rfind('/').and_then(|end| location.get(..=end)).unwrap_or("")
+        memchr::memrchr(b'/', location.as_bytes()).and_then(|end| location.get(..=end)).unwrap_or("")
     }
 
     /// Line and column of a byte offset, both from 1, columns in characters.

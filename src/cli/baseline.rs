@@ -1,5 +1,6 @@
 //! Reading, using and writing the files of accepted findings.
 
+use std::cell::LazyCell;
 use std::collections::BTreeSet;
 use std::io;
 use std::path::{Path, PathBuf};
@@ -184,7 +185,7 @@ impl Baselines {
         around: &Around,
     ) -> Result<bool, Failure> {
         let looked_at = report.sources.iter().filter(|source| source.role == Role::Focus);
-        let looked_at: BTreeSet<&str> = looked_at.map(Source::location).collect();
+        let looked_at = LazyCell::new(|| looked_at.map(Source::location).collect::<BTreeSet<&str>>());
         let mut is_stale = false;
         for (known, outcome) in self.all.iter().zip(outcomes) {
             let objects = around.seen_from(&known.folder);

@@ -282,6 +282,20 @@ impl Cluster<'_> {
         self.relations.scope.folder(object).map_or_else(Vec::new, |folder| by_folder.near(folder))
     }
 
+    /// The objects of one kind, other than workloads and Services, that are at most in a near folder; some of them twice.
+    pub(in crate::cluster) fn others_near<'c>(
+        &'c self,
+        object: &'c Object,
+        by_folder: &'c OnceLock<ByFolder>,
+        is_wanted: fn(&Body) -> bool,
+    ) -> impl Iterator<Item = &'c Object> {
+        let scope = &self.relations.scope;
+        let folder = |&id: &u32| Some((id, scope.folder(self.object(id).filter(|other| is_wanted(&other.body))?)?));
+        let by_folder = by_folder.get_or_init(|| ByFolder::new(self.all.others.iter().filter_map(folder)));
+        let near = scope.folder(object).into_iter().flat_map(|folder| by_folder.near_in_any_order(folder));
+        near.filter_map(|id| self.object(id)).filter(move |other| self.distance(other, object) <= Distance::Near)
+    }
+
     /// The numbers of the workloads near an object and perhaps more, some of them twice, as far as somebody asks.
     pub(in crate::cluster) fn workload_ids_near_in_any_order(&self, object: &Object) -> impl Iterator<Item = u32> {
         let by_folder = self.by_folder(&self.workloads_by_folder, &self.all.workloads);

@@ -73,7 +73,9 @@ impl Cluster<'_> {
     }
 
     fn misspelled_fields(&self) -> impl Iterator<Item = &Problem> {
-        self.problems(ProblemKind::MisspelledField).chain(self.problems(ProblemKind::IdleField))
+        let is_one = |problem: &Problem| matches!(problem.kind, ProblemKind::MisspelledField | ProblemKind::IdleField);
+        let all = || (0..).zip(&self.problems).filter(|(_, problem)| is_one(problem)).map(|(at, _)| at).collect();
+        self.misspelled.get_or_init(all).iter().filter_map(|at| self.problems.get(*at).copied())
     }
 
     /// Whether a field of a container has to be moved first: it may be the hook.

@@ -2,6 +2,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use foldhash::HashSet;
+
 use super::kustomize::{NamedAs, join};
 
 /// A folder with a kustomization, and the folders and files that it names.
@@ -31,7 +33,7 @@ pub struct Roots {
 /// those that are only named in comments. Of kustomizations that only name one another in a circle, one counts, so that
 /// somebody looks at them.
 pub fn roots(recipes: &Recipes, delivered: &BTreeSet<String>) -> Roots {
-    let named: BTreeSet<&str> = recipes.iter().flat_map(|(folder, recipe)| others(recipes, folder, recipe)).collect();
+    let named: HashSet<&str> = recipes.iter().flat_map(|(folder, recipe)| others(recipes, folder, recipe)).collect();
     let off = recipes.values().flat_map(|recipe| &recipe.off);
     let off = off.filter_map(|path| Some(recipes.get_key_value(path.as_str())?.0.as_str()));
     let off: BTreeSet<&str> = off.filter(|folder| !named.contains(folder) && !delivered.contains(*folder)).collect();
@@ -40,7 +42,7 @@ pub fn roots(recipes: &Recipes, delivered: &BTreeSet<String>) -> Roots {
     };
     let free = recipes.iter().filter(|(folder, recipe)| is_root(folder, recipe));
     let mut roots: BTreeSet<&str> = free.map(|(folder, _)| folder.as_str()).collect();
-    let (mut reached, mut left_out) = (BTreeSet::new(), BTreeSet::new());
+    let (mut reached, mut left_out) = (HashSet::default(), HashSet::default());
     for root in &roots {
         reach(recipes, root, &mut reached);
     }
@@ -53,8 +55,8 @@ pub fn roots(recipes: &Recipes, delivered: &BTreeSet<String>) -> Roots {
             roots.insert(folder);
         }
     }
-    let owned = |folders: BTreeSet<&str>| folders.into_iter().map(str::to_owned).collect();
-    Roots { applied: owned(roots), left_out: owned(&left_out - &reached) }
+    let left_out = left_out.difference(&reached).map(|folder| (*folder).to_owned()).collect();
+    Roots { applied: roots.into_iter().map(str::to_owned).collect(), left_out }
 }
 
 /// The paths behind a dash in the comments of a folder's kustomization: `#- ../webhook`.
@@ -66,16 +68,16 @@ pub fn in_comments<'t>(folder: &'t str, text: &'t str) -> impl Iterator<Item = S
 }
 
 /// The files that kustomizations read while they are built, and that none names for its objects.
-pub fn only_parts(recipes: &Recipes) -> BTreeSet<&str> {
+pub fn only_parts(recipes: &Recipes) -> HashSet<&str> {
     let names = || recipes.values().flat_map(|recipe| &recipe.names);
-    let objects: BTreeSet<&str> = names().filter(|(_, role)| !role.is_part()).map(|(path, _)| path.as_str()).collect();
+    let objects: HashSet<&str> = names().filter(|(_, role)| !role.is_part()).map(|(path, _)| path.as_str()).collect();
     let parts = names().filter(|(path, role)| role.is_part() && !objects.contains(path.as_str()));
     parts.map(|(path, _)| path.as_str()).collect()
 }
 
 /// The paths that kustomizations only name in comments.
-pub fn switched_off(recipes: &Recipes) -> BTreeSet<&str> {
-    let named: BTreeSet<&str> =
+pub fn switched_off(recipes: &Recipes) -> HashSet<&str> {
+    let named: HashSet<&str> =
         recipes.values().flat_map(|recipe| &recipe.names).map(|(path, _)| path.as_str()).collect();
     let off = recipes.values().flat_map(|recipe| &recipe.off).map(String::as_str);
     off.filter(|path| !named.contains(path)).collect()
@@ -98,10 +100,13 @@ fn others<'r>(recipes: &'r Recipes, folder: &'r str, recipe: &'r Recipe) -> impl
 }
 
 /// Adds a folder and all that its kustomization leads to.
-fn reach<'r>(recipes: &'r Recipes, from: &'r str, reached: &mut BTreeSet<&'r str>) {
+fn reach<'r>(recipes: &'r Recipes, from: &'r str, reached: &mut HashSet<&'r str>) {
     let mut next = vec![from];
     while let Some(folder) = next.pop() {
-        if let Some(recipe) = recipes.get(folder).filter(|_| reached.insert(folder)) {
+        if !reached.contains(folder)
+            && let Some(recipe) = recipes.get(folder)
+        {
+            reached.insert(folder);
             next.extend(others(recipes, folder, recipe));
         }
     }
@@ -112,11 +117,11 @@ fn reach<'r>(recipes: &'r Recipes, from: &'r str, reached: &mut BTreeSet<&'r str
 /// To build are those that the files belong to or lie in, and their neighbours: others that are made of the same, or lie
 /// beside them, as what one environment says may matter for the next.
 pub fn concerned(recipes: &Recipes, roots: &BTreeSet<String>, paths: &BTreeSet<String>) -> [BTreeSet<String>; 2] {
-    let parts: BTreeMap<&String, BTreeSet<&str>> = roots.iter().map(|root| (root, parts(recipes, root))).collect();
-    let places: BTreeSet<&str> = paths.iter().flat_map(|path| [path.as_str(), folder_of(path)]).collect();
+    let parts: BTreeMap<&String, HashSet<&str>> = roots.iter().map(|root| (root, parts(recipes, root))).collect();
+    let places: HashSet<&str> = paths.iter().flat_map(|path| [path.as_str(), folder_of(path)]).collect();
     let touched: Vec<&&String> =
         parts.iter().filter(|(_, parts)| !parts.is_disjoint(&places)).map(|(root, _)| root).collect();
-    let shared: BTreeSet<&str> = touched.iter().filter_map(|root| parts.get(**root)).flatten().copied().collect();
+    let shared: HashSet<&str> = touched.iter().filter_map(|root| parts.get(**root)).flatten().copied().collect();
     let beside: BTreeSet<&str> = touched.iter().map(|root| folder_of(root)).collect();
     let is_near = |root: &String| {
         beside.contains(folder_of(root)) || parts.get(root).is_some_and(|parts| !parts.is_disjoint(&shared))
@@ -126,21 +131,30 @@ pub fn concerned(recipes: &Recipes, roots: &BTreeSet<String>, paths: &BTreeSet<S
 }
 
 /// The folders that a root is made of, the files that their kustomizations name, and the folders of these.
-pub fn parts<'r>(recipes: &'r Recipes, root: &'r str) -> BTreeSet<&'r str> {
-    let mut parts = BTreeSet::new();
-    reach(recipes, root, &mut parts);
+pub fn parts<'r>(recipes: &'r Recipes, root: &'r str) -> HashSet<&'r str> {
+    parts_of_all(recipes, [root])
+}
+
+/// The same for several roots together.
+pub fn parts_of_all<'r>(recipes: &'r Recipes, roots: impl IntoIterator<Item = &'r str>) -> HashSet<&'r str> {
+    let mut parts = HashSet::default();
+    roots.into_iter().for_each(|root| reach(recipes, root, &mut parts));
     let folders: Vec<&str> = parts.iter().copied().collect();
     let names = folders.into_iter().filter_map(|folder| recipes.get(folder)).flat_map(|recipe| &recipe.names);
-    let files = names.map(|(path, _)| path.as_str()).filter(|path| !recipes.contains_key(*path));
-    parts.extend(files.flat_map(|path| [path, folder_of(path)]));
+    for (path, _) in names {
+        // A kustomization that is named has been reached, unless it is named as a file.
+        if !parts.contains(path.as_str()) && !recipes.contains_key(path) {
+            parts.extend([path, folder_of(path)]);
+        }
+    }
     parts
 }
 
 /// The folder of a path; empty for the top folder, unless that is the root of all paths.
 pub fn folder_of(path: &str) -> &str {
-    match path.rsplit_once('/') {
-        Some(("", name)) if !name.is_empty() => "/",
-        Some((folder, _)) => folder,
+    match memchr::memrchr(b'/', path.as_bytes()) {
+        Some(0) if path.len() > 1 => "/",
+        Some(end) => path.get(..end).unwrap_or(""),
         None => "",
     }
 }

@@ -7,7 +7,7 @@ mod variants;
 
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
 
 use foldhash::HashMap;
 
@@ -57,9 +57,15 @@ impl Project<'_> {
             by_text.entry((world.hash, keeps(world))).or_default().push(world);
         }
         (self.listener)(Step::Built(by_text.len()));
+        let above = OnceLock::new();
+        let beside_base = |world: &World| -> BTreeSet<SourceId> {
+            let above = above.get_or_init(|| self.worlds.map(Worlds::refused_above).unwrap_or_default());
+            let refused = world.folder.as_deref().and_then(|base| above.get(base)).into_iter().flatten();
+            refused.flat_map(|refused| &refused.rendering.inputs - &world.rendering.inputs).collect()
+        };
         let judge = |alike: Vec<Vec<&World>>| {
             let judge = |alike: &Vec<&World>| {
-                let found = self.judge(alike, only, groups, reported, evidence);
+                let found = self.judge(alike, only, groups, reported, evidence, &beside_base);
                 (self.listener)(Step::Done);
                 found
             };
@@ -85,7 +91,7 @@ impl Project<'_> {
         found
     }
 
-    /// Runs the rules over worlds of one text.
+    /// Runs the rules over worlds of one text. `beside_base` tells the files that refused kustomizations add to one.
     fn judge(
         &self,
         alike: &[&World],
@@ -93,6 +99,7 @@ impl Project<'_> {
         groups: &[Group],
         reported: &Reported,
         evidence: &Evidence<'_>,
+        beside_base: &dyn Fn(&World) -> BTreeSet<SourceId>,
     ) -> Vec<Instance> {
         // Of two environments that are alike, the one that somebody relies on decides.
         let first = alike.iter().min_by_key(|world| Purpose::of(&world.file.source));
@@ -130,7 +137,7 @@ impl Project<'_> {
             if alike.iter().all(|world| world.folder.as_deref().is_some_and(|folder| worlds.is_left_over(folder))) {
                 project.cluster.put_aside(|_| true);
             }
-            let above: Vec<_> = alike.iter().map(|world| worlds.refused_above(world)).collect();
+            let above: Vec<_> = alike.iter().map(|world| beside_base(world)).collect();
             if above.iter().all(|files| !files.is_empty()) {
                 let files = above.into_iter().flatten().filter_map(|id| self.file(id));
                 project.cluster.expect(&files.flat_map(|file| &file.objects).collect::<Vec<_>>());

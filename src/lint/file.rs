@@ -61,7 +61,7 @@ pub fn read(id: SourceId, mut source: Source) -> File {
 pub fn read_whole(id: SourceId, mut source: Source, spare: &mut String) -> File {
     *spare = std::mem::take(&mut source.text);
     let (mut file, _) = read_text(id, source, spare, &in_turn);
-    file.source.text = if spare.len() < LONG { spare.as_str().to_owned() } else { std::mem::take(spare) };
+    file.source.text = if spare.len() < Margin::LONG { spare.as_str().to_owned() } else { std::mem::take(spare) };
     file
 }
 
@@ -95,12 +95,14 @@ fn read_text(id: SourceId, source: Source, text: &str, join: Join<'_>) -> (File,
     } else if file.source.path == STDIN && classify::is_table(text) {
         file.refuse_table(id, text);
     } else {
-        let margin = (text.len() >= LONG).then(|| Margin::new(text));
+        let margin = (text.len() >= Margin::LONG).then(|| Margin::new(text));
         all = margin.as_ref().map_or_else(|| yaml::documents(text), Margin::documents);
         file.objects.reserve_exact(1); // Most files have one, and a vector begins with room for four.
         for (number, range) in (0..).zip(&all) {
             let (objects, problems) = (file.objects.len(), file.problems.len());
-            if range.len() < MUCH || file.read_list(id, text, range.clone(), number, join).is_none() {
+            let is_other = |margin| names_if_irrelevant(margin, range.clone()).is_some();
+            let may_be_list = range.len() >= MUCH && !margin.as_ref().is_some_and(is_other);
+            if !may_be_list || file.read_list(id, text, range.clone(), number, join).is_none() {
                 file.read_document(id, text, range.clone(), number, margin.as_ref());
             }
             if file.problems.len() > problems || file.objects.iter().skip(objects).any(Object::is_analysed) {
@@ -119,10 +121,6 @@ fn read_text(id: SourceId, source: Source, text: &str, join: Join<'_>) -> (File,
     file.read_origins(id, text, &all);
     (file, documents)
 }
-
-/// From how many bytes on a document whose kind cannot matter is left unread: programs write these, mostly CRDs, and they
-/// are most of what there is to read. Shorter ones are looked through for mistakes.
-const LONG: usize = 32 * 1024;
 
 /// From how many bytes on the objects of a List are read one by one: a large cluster has 200 MB.
 const MUCH: usize = 256 * 1024;
@@ -311,7 +309,7 @@ impl File {
         margin: Option<&Margin<'_>>,
     ) {
         let document = text.get(range.start as usize..range.end as usize).unwrap_or("");
-        if document.len() >= LONG
+        if document.len() >= Margin::LONG
             && let Some(margin) = margin
             && let Some(names) = names_if_irrelevant(margin, range.clone())
             && !(margin.has_braces() && classify::has_template_node(document))

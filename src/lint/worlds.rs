@@ -119,18 +119,18 @@ impl Worlds {
         self.all.iter().filter(|world| !world.is_refused)
     }
 
-    /// The files that kustomizations which are refused have beside their base, where this is looked at alone in their place.
-    pub(super) fn refused_above(&self, world: &World) -> BTreeSet<SourceId> {
-        let (Some(base), Some((_, roots))) = (&world.folder, &self.roots) else { return BTreeSet::new() };
-        if roots.applied.contains(base) {
-            return BTreeSet::new();
+    /// For each folder that is looked at alone in place of kustomizations that are refused, these.
+    pub(super) fn refused_above(&self) -> HashMap<&str, Vec<&World>> {
+        let mut above: HashMap<&str, Vec<&World>> = HashMap::default();
+        let Some((_, roots)) = &self.roots else { return above };
+        for refused in self.all.iter().filter(|world| world.is_refused) {
+            let Some(folder) = &refused.folder else { continue };
+            let bases = roots::parts(&self.recipes, folder).into_iter();
+            for base in bases.filter(|base| base != folder && !roots.applied.contains(*base)) {
+                above.entry(base).or_default().push(refused);
+            }
         }
-        let begins_here = |refused: &&World| {
-            let folder = refused.folder.as_deref();
-            folder.is_some_and(|folder| folder != base && roots::parts(&self.recipes, folder).contains(base.as_str()))
-        };
-        let refused = self.all.iter().filter(|world| world.is_refused).filter(begins_here);
-        refused.flat_map(|refused| &refused.rendering.inputs - &world.rendering.inputs).collect()
+        above
     }
 
     /// What is applied together, also what is refused. The texts are taken out.

@@ -1,5 +1,7 @@
 //! Which kinds the API server knows, and in which versions of their groups.
 
+use std::sync::LazyLock;
+
 use super::kinds::group_of;
 use super::spelling::typing_mistakes;
 
@@ -156,14 +158,17 @@ pub(super) fn is_misspelled(kind: &str) -> bool {
 fn resembling(kind: &str) -> Option<&'static Served> {
     const SHORTEST: usize = 3;
     const LONG: usize = 8;
+    static LETTERS: LazyLock<Vec<u32>> = LazyLock::new(|| SERVED.iter().map(|served| letters(served.kind)).collect());
     if kind.len() < SHORTEST || OTHERS.contains(&kind) {
         return None;
     }
     let letters = letters(kind);
-    let near = SERVED.iter().filter(|served| {
-        // One mistake changes at most two letters of those that occur.
-        served.kind.len().abs_diff(kind.len()) <= 2 && (letters ^ self::letters(served.kind)).count_ones() <= 4
+    let near = SERVED.iter().zip(LETTERS.iter()).filter(|(served, theirs)| {
+        // One mistake takes away at most one of the letters that occur, and adds at most one.
+        let differ = (letters & !**theirs).count_ones().max((**theirs & !letters).count_ones());
+        served.kind.len().abs_diff(kind.len()) <= 2 && differ <= 2
     });
+    let near = near.map(|(served, _)| served);
     let mistakes = near.map(|served| (typing_mistakes(&lower(kind), &lower(served.kind)), served));
     let (mistakes, served) = mistakes.min_by_key(|(mistakes, _)| *mistakes)?;
     (mistakes <= if served.kind.len() < LONG { 1 } else { 2 }).then_some(served)

@@ -22,6 +22,10 @@ pub struct Margin<'s> {
 }
 
 impl<'s> Margin<'s> {
+    /// From how many bytes on a document whose kind cannot matter is left unread: programs write these, mostly CRDs, and they
+    /// are most of what there is to read. Shorter ones are looked through for mistakes.
+    pub(crate) const LONG: usize = 32 * 1024;
+
     /// Looks at a text.
     pub fn new(text: &'s str) -> Self {
         /// A long text does not fit into the processor's cache, so each part of it is asked everything at once.

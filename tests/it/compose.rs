@@ -128,7 +128,7 @@ fn words_in_the_text_keep_their_places() {
     }
 }
 
-/// Documents that no rule looks at are left unread, and all others come out the same.
+/// Definitions of custom kinds are left unread, and all other documents come out the same.
 #[test]
 fn what_rules_look_at_does_not_depend_on_the_rest() {
     for (name, files) in fixtures() {
@@ -144,7 +144,6 @@ fn what_rules_look_at_does_not_depend_on_the_rest() {
             (built.objects.len(), printer.finish().0, problems)
         };
         let whole = print(Kustomize::new(&find));
-        assert_eq!(print(Kustomize::new(&find).for_rules()), whole, "{name}");
         assert_eq!(print(Kustomize::new(&find).without_definitions()), whole, "{name}");
     }
 }

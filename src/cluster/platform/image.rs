@@ -2,6 +2,7 @@
 
 use std::sync::LazyLock;
 
+use memchr::{memchr, memrchr, memrchr_iter};
 use serde::Deserialize;
 
 use super::data;
@@ -23,22 +24,20 @@ pub struct Image<'a> {
 impl<'a> Image<'a> {
     /// Takes a reference apart.
     pub fn parse(reference: &'a str) -> Self {
-        let (rest, digest) = match reference.split_once('@') {
-            Some((rest, digest)) => (rest, Some(digest)),
-            None => (reference, None),
-        };
+        let around = |text: &'a str, at: usize| Some((text.get(..at)?, text.get(at + 1..)));
+        let digest = memchr(b'@', reference.as_bytes());
+        let (rest, digest) = digest.and_then(|at| around(reference, at)).unwrap_or((reference, None));
         // A colon before the last slash belongs to the registry's port.
-        let (repository, tag) = match rest.rsplit_once(':') {
-            Some((repository, tag)) if !tag.contains('/') => (repository, Some(tag)),
-            _ => (rest, None),
-        };
-        let name = repository.rsplit('/').next().unwrap_or(repository);
+        let start = memrchr(b'/', rest.as_bytes()).map_or(0, |slash| slash + 1);
+        let colon = memrchr(b':', rest.as_bytes()).filter(|colon| *colon >= start);
+        let (repository, tag) = colon.and_then(|at| around(rest, at)).unwrap_or((rest, None));
+        let name = repository.get(start..).unwrap_or(repository);
         Self { repository, name, tag, digest }
     }
 
     /// The last parts of the repository, as many as asked for: `ingress-nginx/controller`.
     pub(in crate::cluster) fn last(&self, parts: usize) -> &'a str {
-        let start = self.repository.rmatch_indices('/').nth(parts.saturating_sub(1)).map_or(0, |(at, _)| at + 1);
+        let start = memrchr_iter(b'/', self.repository.as_bytes()).nth(parts.saturating_sub(1)).map_or(0, |at| at + 1);
         self.repository.get(start..).unwrap_or(self.repository)
     }
 

@@ -4,7 +4,7 @@ use std::collections::HashMap;
 
 use crate::cluster::{Cluster, ContainerRef, Distance};
 use crate::hook::File;
-use crate::model::{Body, ConfigMap, EnvSource, Object, Spanned};
+use crate::model::{Body, ConfigMap, EnvSource, Spanned};
 use crate::source::Span;
 
 /// A file from a ConfigMap.
@@ -88,11 +88,8 @@ impl Cluster<'_> {
     /// The nearest ConfigMap of a name that a container's pod can mean.
     pub(in crate::cluster) fn config_map(&self, container: ContainerRef<'_>, name: &str) -> Option<&ConfigMap> {
         let own = container.workload.object;
-        let fits = |object: &&Object| {
-            matches!(object.body, Body::ConfigMap(_)) && object.name() == name && self.share_namespace(object, own)
-        };
-        let named = self.lookup().named(name).iter().filter_map(|&id| self.objects.get(id as usize));
-        let maps = named.map(std::ops::Deref::deref).filter(fits);
+        let named = self.lookup().config_maps(name).iter().filter_map(|&id| self.object(id));
+        let maps = named.filter(|object| object.name() == name && self.share_namespace(object, own));
         let nearest = maps.min_by_key(|object| self.distance(object, own))?;
         match &nearest.body {
             Body::ConfigMap(map) if self.distance(nearest, own) <= Distance::Near => Some(map),

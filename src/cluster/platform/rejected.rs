@@ -6,8 +6,8 @@ use std::collections::BTreeSet;
 use crate::cluster::relations::select::{Match, matches};
 use crate::cluster::{Cluster, Distance, Feature, Of, WorkloadRef, port_name_mistake};
 use crate::model::{
-    Actions, Autoscaler, AutoscalerKind, Body, Container, Field, Kustomization, Label, Labels, Object, PodTemplate,
-    Probe, Problem, Selector, Spanned, Volume, WorkloadKind,
+    Actions, Autoscaler, AutoscalerKind, Body, Container, Field, Label, Labels, Object, PodTemplate, Probe, Problem,
+    Selector, Spanned, Volume, WorkloadKind,
 };
 use crate::near::nearest;
 use crate::source::Span;
@@ -103,7 +103,7 @@ impl Cluster<'_> {
         let has_selector = workload.body.selector.is_some() || !needs_selector(workload);
         let labels = workload.template.as_ref().map(|template| &template.labels);
         let fragment = !has_selector && labels.is_none_or(|labels| labels.entries.is_empty());
-        fragment && self.kustomizations().any(|(object, _)| self.distance(object, workload.object) <= Distance::Near)
+        fragment && self.has_kustomization_near(workload.object)
             || self.lookup().named(workload.object.name()).iter().filter_map(|&id| self.workload(id)).any(|other| {
                 other.id != workload.id
                     && other.kind == workload.kind
@@ -156,21 +156,13 @@ impl Cluster<'_> {
     /// Whether Kustomize may give a workload the same labels in its selector and its pods: there is a kustomization near
     /// it, and one anywhere that does so.
     fn may_be_labelled(&self, workload: WorkloadRef<'_>) -> bool {
-        self.kustomizations().any(|(_, kustomization)| kustomization.labels_selectors)
+        let labels = |object: &Object| matches!(&object.body, Body::Kustomization(it) if it.labels_selectors);
+        *self.labels_selectors.get_or_init(|| self.objects().any(labels))
             && self.has_kustomization_near(workload.object)
     }
 
     fn has_kustomization_near(&self, object: &Object) -> bool {
-        self.kustomizations().any(|(kustomization, _)| self.distance(kustomization, object) <= Distance::Near)
-    }
-
-    fn kustomizations(&self) -> impl Iterator<Item = (&Object, &Kustomization)> {
-        let kustomization = |id: u32| match self.object(id) {
-            Some(object @ Object { body: Body::Kustomization(kustomization), .. }) => Some((object, &**kustomization)),
-            _ => None,
-        };
-        let all = || self.all.others.iter().copied().filter(|id| kustomization(*id).is_some()).collect();
-        self.kustomizations.get_or_init(all).iter().filter_map(move |id| kustomization(*id))
+        self.others_near(object, &self.kustomizations, |body| matches!(body, Body::Kustomization(_))).next().is_some()
     }
 }
 

@@ -112,7 +112,15 @@ impl Cluster<'_> {
     }
 
     fn exposure_of_container<'c>(&'c self, container: ContainerRef<'c>) -> Option<Exposure<'c>> {
-        self.nearest(container.workload, |service| self.is_target(container, service))
+        let workload = container.workload;
+        let nearest = |container| self.nearest(workload, |service| self.is_target(container, service));
+        if container.native {
+            return nearest(container);
+        }
+        self.exposure_of(workload)?;
+        let all = || self.containers(workload).map(|container| Some(nearest(container)?.service.id)).collect();
+        let reached = self.reached.get(workload.id as usize)?.get_or_init(all).get(container.index as usize)?;
+        Some(Exposure { service: self.linked(reached.as_slice(), a_service).next()? })
     }
 
     fn nearest<'c>(
@@ -274,18 +282,13 @@ impl Cluster<'_> {
 
     /// The ServiceMonitors near a Service that select it.
     pub(super) fn monitors_of<'c>(&'c self, service: Of<'c, Service>) -> impl Iterator<Item = &'c ServiceMonitor> {
-        let monitors = self.monitors.get_or_init(|| {
-            let is_monitor =
-                |id: &u32| self.object(*id).is_some_and(|object| matches!(object.body, Body::ServiceMonitor(_)));
-            self.all.others.iter().copied().filter(is_monitor).collect()
-        });
-        monitors.iter().filter_map(|&id| self.object(id)).filter_map(move |object| {
+        let monitors = self.others_near(service.object, &self.monitors, |body| matches!(body, Body::ServiceMonitor(_)));
+        monitors.filter_map(move |object| {
             let Body::ServiceMonitor(monitor) = &object.body else { return None };
             let selects = |selector: &Selector| {
                 !selector.is_empty() && matches(selector, &service.object.metadata.labels) == Match::Yes
             };
-            let is_near = self.distance(object, service.object) <= Distance::Near;
-            (is_near && monitor.selector.as_ref().is_some_and(selects)).then_some(monitor.as_ref())
+            monitor.selector.as_ref().is_some_and(selects).then_some(monitor.as_ref())
         })
     }
 

@@ -8,7 +8,7 @@ use foldhash::fast::RandomState;
 use super::select::{Match, matches};
 use crate::cluster::platform::run_time::may_come_later;
 use crate::cluster::{Cluster, Distance, WorkloadRef};
-use crate::model::{Labels, Object, Selector};
+use crate::model::{Body, Labels, Object, Selector};
 
 /// A workload with the labels of its pods, and whether a selector matches these.
 pub(in crate::cluster) type Selected<'c> = (WorkloadRef<'c>, &'c Labels, Match);
@@ -58,12 +58,19 @@ pub(in crate::cluster) struct Lookup {
     pods: ByLabel<u32>,
     state: RandomState,
     names: HashMap<u64, Vec<u32>>,
+    /// The ConfigMaps alone, alike: they are often called like many others.
+    config_maps: HashMap<u64, Vec<u32>>,
 }
 
 impl Lookup {
     /// The objects that may have a name.
     pub(in crate::cluster) fn named(&self, name: &str) -> &[u32] {
         self.names.get(&self.state.hash_one(name)).map_or(&[], Vec::as_slice)
+    }
+
+    /// The same for ConfigMaps.
+    pub(in crate::cluster) fn config_maps(&self, name: &str) -> &[u32] {
+        self.config_maps.get(&self.state.hash_one(name)).map_or(&[], Vec::as_slice)
     }
 }
 
@@ -77,8 +84,12 @@ impl Cluster<'_> {
                 }
             }
             for &id in self.all.workloads.iter().chain(&self.all.services).chain(&self.all.others) {
-                let name = self.objects.get(id as usize).map_or("", |object| object.name());
-                lookup.names.entry(lookup.state.hash_one(name)).or_default().push(id);
+                let Some(object) = self.object(id) else { continue };
+                let hash = lookup.state.hash_one(object.name());
+                lookup.names.entry(hash).or_default().push(id);
+                if matches!(object.body, Body::ConfigMap(_)) {
+                    lookup.config_maps.entry(hash).or_default().push(id);
+                }
             }
             lookup
         })

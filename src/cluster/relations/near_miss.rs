@@ -158,7 +158,9 @@ impl Cluster<'_> {
         }
         let is_target = |object: &Object| object.kind.value == kind && object.name() == name;
         let here = |object: &Object| self.share_namespace(object, autoscaler.object);
-        let mut named = self.objects.iter().filter(|object| is_target(object)).peekable();
+        // Nearly all targets are workloads that are found by their names, so that hardly anybody goes through all objects.
+        let known = self.lookup().named(name).iter().filter_map(|&id| self.object(id));
+        let mut named = known.chain(self.objects()).filter(|object| is_target(object)).peekable();
         let exists = named.peek().is_some();
         if named.any(|object| here(object)) {
             return None;

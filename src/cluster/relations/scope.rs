@@ -285,7 +285,7 @@ fn parent(path: &str) -> Option<&str> {
     if path.is_empty() {
         return None;
     }
-    Some(path.rsplit_once('/').map_or("", |(folder, _)| folder))
+    Some(memchr::memrchr(b'/', path.as_bytes()).and_then(|end| path.get(..end)).unwrap_or(""))
 }
 
 #[cfg(test)]

@@ -1,6 +1,6 @@
 //! Admission webhooks whose own pods need them to start.
 
-use std::collections::{HashMap, HashSet};
+use foldhash::{HashMap, HashSet};
 
 use super::select::{Match, matches};
 use crate::cluster::{Cluster, Distance, Of, WorkloadRef, a_namespace, service};
@@ -121,7 +121,7 @@ impl Cluster<'_> {
     /// The manifest of a Namespace, if there is one near an object.
     pub(in crate::cluster) fn namespace_near(&self, name: &str, from: &Object) -> Option<&Object> {
         let named = self.namespaces.get_or_init(|| {
-            let mut named: HashMap<String, Vec<u32>> = HashMap::new();
+            let mut named: HashMap<String, Vec<u32>> = HashMap::default();
             for namespace in self.linked(&self.all.others, a_namespace) {
                 named.entry(namespace.object.name().to_owned()).or_default().push(namespace.id);
             }

@@ -1,7 +1,7 @@
 //! What a workload is after a repair: whether two of its pods then run at once that may not, and how bad it is when an
 //! update stops all of them.
 
-use std::collections::HashMap;
+use foldhash::HashMap;
 
 use crate::cluster::{Cluster, Need, Of, StrategyKind, Twice, WorkloadRef};
 use crate::finding::Severity;

@@ -106,7 +106,7 @@ fn folders(git: Node<'_>, repository: &Repository<'_>) -> Vec<Parameters> {
     let wanted = named(items().filter(|item| !is_left_out(item)).filter_map(path));
     let left_out = named(items().filter(is_left_out).filter_map(path));
     let mut folders: BTreeSet<&str> = BTreeSet::new();
-    for file in repository.files {
+    for file in repository.files.iter().filter(|file| wanted.may_lead_to(file)) {
         let mut path = file.as_str();
         while let Some((folder, _)) = path.rsplit_once('/').filter(|(folder, _)| folders.insert(folder)) {
             path = folder;
@@ -148,14 +148,33 @@ fn place(folder: &str) -> Json {
     json!({ "path": folder, "basename": name, "basenameNormalized": plain, "segments": segments })
 }
 
-/// The paths that some globs name: `*` stays in its folder, `**` does not. What is no glob names nothing.
-fn named<'g>(globs: impl IntoIterator<Item = &'g str>) -> GlobSet {
-    let glob = |text: &str| GlobBuilder::new(text.trim_matches('/')).literal_separator(true).build().ok();
+/// The paths that some globs name: `*` stays in its folder, `**` does not.
+struct Named<'g> {
+    globs: GlobSet,
+    /// What each of them begins with before its first special sign, by which most of a large repository is told apart.
+    beginnings: Vec<&'g str>,
+}
+
+impl Named<'_> {
+    fn may_lead_to(&self, path: &str) -> bool {
+        self.beginnings.iter().any(|beginning| path.starts_with(beginning))
+    }
+
+    fn is_match(&self, path: &str) -> bool {
+        self.may_lead_to(path) && self.globs.is_match(path)
+    }
+}
+
+/// What is no glob names nothing.
+fn named<'g>(globs: impl IntoIterator<Item = &'g str>) -> Named<'g> {
+    let globs: Vec<&str> = globs.into_iter().map(|text| text.trim_matches('/')).collect();
+    let beginnings = globs.iter().filter_map(|text| text.split(['*', '?', '[', '{', '\\']).next()).collect();
+    let glob = |text: &str| GlobBuilder::new(text).literal_separator(true).build().ok();
     let mut all = GlobSetBuilder::new();
     for glob in globs.into_iter().filter_map(glob) {
         all.add(glob);
     }
-    all.build().unwrap_or_default()
+    Named { globs: all.build().unwrap_or_default(), beginnings }
 }
 
 /// A text with the parameters in it that are known: `{{path.basename}}`, or `{{ .path.basename }}` where Go's templates are

@@ -4,7 +4,7 @@ use crate::policy::Version;
 
 /// Whether a path is that of a chart's recipe.
 pub fn is_recipe(path: &str) -> bool {
-    path.rsplit('/').next() == Some("Chart.yaml")
+    path.strip_suffix("Chart.yaml").is_some_and(|folder| folder.is_empty() || folder.ends_with('/'))
 }
 
 /// The oldest Kubernetes that a chart may be applied to, by `kubeVersion: ">=1.25.0-0"` in its recipe.

@@ -25,15 +25,6 @@ use crate::source::{SourceId, Span};
 /// What the real tool says of itself.
 const VERSION: &str = "kustomize-v5.8.2";
 
-/// Of which objects only version, kind and metadata are taken over, until somebody asks for more.
-#[derive(Copy, Clone, PartialEq, Eq)]
-enum Heads {
-    Nothing,
-    Definitions,
-    /// All that no rule looks at.
-    Irrelevant,
-}
-
 /// Builds the kustomizations of a project. Each file is read once, and each base built once.
 pub struct Kustomize<'s> {
     pub(super) files: Files<'s>,
@@ -41,7 +32,8 @@ pub struct Kustomize<'s> {
     pub(super) within: Within<'s>,
     scripts: Scripts<'s>,
     loaded: Mutex<HashMap<String, Result<Arc<Kustomization<'s>>, Unusable>>>,
-    heads_only: Heads,
+    /// Whether only version, kind and metadata of CRDs are taken over, until somebody asks for more.
+    heads_only: bool,
     read: Cache<'s>,
     heads: Cache<'s>,
     texts: Mutex<HashMap<SourceId, &'s str>>,
@@ -57,7 +49,7 @@ impl<'s> Kustomize<'s> {
             within: &|_| None,
             scripts: &|_| None,
             loaded: Mutex::default(),
-            heads_only: Heads::Nothing,
+            heads_only: false,
             read: Mutex::default(),
             heads: Mutex::default(),
             texts: Mutex::default(),
@@ -88,17 +80,11 @@ impl<'s> Kustomize<'s> {
         join(folder, entry).map(|path| (self.links)(&path).unwrap_or(path))
     }
 
-    /// Leaves unread what no rule looks at: of objects of other kinds only version, kind and metadata are certain.
-    #[must_use]
-    pub fn for_rules(self) -> Self {
-        Self { heads_only: Heads::Irrelevant, ..self }
-    }
-
     /// Takes over values in the definitions of custom kinds only where something asks for them. They are most of what there
     /// is to read, and hardly anything does.
     #[must_use]
     pub fn without_definitions(self) -> Self {
-        Self { heads_only: Heads::Definitions, ..self }
+        Self { heads_only: true, ..self }
     }
 
     /// The paths that a folder's kustomization names, those of servers left out; `None` when it has none.
@@ -246,10 +232,10 @@ impl<'s> Kustomize<'s> {
 
     /// The documents of a file with objects, as far as they are needed.
     pub(super) fn resources(&self, input: Input<'s>) -> Arc<Documents<'s>> {
-        match self.heads_only {
-            Heads::Nothing => self.documents(input),
-            Heads::Definitions => cached(&self.heads, input, || read::documents_but_definitions(input)),
-            Heads::Irrelevant => cached(&self.heads, input, || read::documents_for_rules(input)),
+        if self.heads_only {
+            cached(&self.heads, input, || read::documents_but_definitions(input))
+        } else {
+            self.documents(input)
         }
     }
 

@@ -5,7 +5,7 @@ use super::lists::{Items, type_of};
 use super::merge::{Directive, Merge, deletes};
 use super::object::{self, Object};
 use super::operations;
-use super::read::Documents;
+use super::read::{Documents, HEAD};
 use super::select::Selector;
 use crate::compose::value::{Entry, Node, Text, Value};
 use crate::model::{Problem, ProblemKind};
@@ -244,7 +244,9 @@ fn merge_into<'s>(
 ) {
     let Some(object) = objects.get_mut(index) else { return };
     // What a patch adds to must be there.
-    object.complete();
+    if patch.entries().iter().any(|entry| !HEAD.contains(&&*entry.key)) {
+        object.complete();
+    }
     object.is_found_by(how.target.unwrap_or(patch));
     let may = |what: &str| how.options.is_some_and(|options| is_on(options, what));
     let (may_rename, may_change_kind) = (may("allowNameChange"), may("allowKindChange"));

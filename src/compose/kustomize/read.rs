@@ -1,11 +1,12 @@
 //! From the text of a file, or of a patch within one, to values with places.
 
-use std::collections::{BTreeMap, HashMap};
+use std::collections::BTreeMap;
 use std::ops::Range;
 use std::sync::Arc;
 
+use foldhash::HashMap;
+
 use crate::compose::value::{Entry, Node, Text, Value};
-use crate::model;
 use crate::source::{SourceId, Span, to_u32};
 use crate::yaml::{self, Margin, Style, SyntaxError};
 
@@ -64,24 +65,17 @@ impl<'s> Unread<'s> {
     }
 }
 
-/// Reads the documents of a file, but only the heads of those that no rule looks at: they are most of what there is.
-pub(super) fn documents_for_rules(input: Input<'_>) -> Documents<'_> {
-    let mut found = Documents::default();
-    let margin = Margin::new(input.text);
-    for range in margin.documents() {
-        match head(input, &margin, &range) {
-            Some(root) => found.heads.push(Head { root, rest: Unread { input, range } }),
-            None => read_one(input, input.text, range, Rules::Resource, &Carrier::Same, &mut found),
-        }
-    }
-    found
-}
-
-/// Reads the documents of a file, but takes over only the heads of definitions of custom kinds. What is wrong behind these
-/// is found all the same.
+/// Reads the documents of a file, but takes over only the heads of definitions of custom kinds: they are most of what there is,
+/// and hardly anything asks for more. Mistakes behind the head of a long one, which a program has written, stay unseen.
 pub(super) fn documents_but_definitions(input: Input<'_>) -> Documents<'_> {
     let mut found = Documents::default();
-    for range in yaml::documents(input.text) {
+    let margin = (input.text.len() >= Margin::LONG).then(|| Margin::new(input.text));
+    for range in margin.as_ref().map_or_else(|| yaml::documents(input.text), Margin::documents) {
+        let margin = margin.as_ref().filter(|_| range.len() >= Margin::LONG);
+        if let Some(root) = margin.and_then(|margin| skimmed_definition(input, margin, &range)) {
+            found.heads.push(Head { root, rest: Unread { input, range } });
+            continue;
+        }
         let parsed = yaml::parse(input.source, input.text, range.clone());
         if let ([tree], None) = (&parsed.trees[..], &parsed.error)
             && let Some(root) = definition(input, tree)
@@ -96,10 +90,16 @@ pub(super) fn documents_but_definitions(input: Input<'_>) -> Documents<'_> {
     found
 }
 
+/// The kind of a definition of a custom kind.
+const DEFINITION: &str = "CustomResourceDefinition";
+
+/// The fields that tell an object from others.
+pub(super) const HEAD: [&str; 3] = ["apiVersion", "kind", "metadata"];
+
 /// The head of a definition of a custom kind; `None` if it is something else, or has no name.
 fn definition<'s>(input: Input<'s>, tree: &yaml::Tree<'_>) -> Option<Node<'s>> {
     let kind = tree.root().get("kind")?.value.value();
-    if kind != yaml::Value::Str("CustomResourceDefinition") {
+    if kind != yaml::Value::Str(DEFINITION) {
         return None;
     }
     let mut reader = Reader {
@@ -107,31 +107,24 @@ fn definition<'s>(input: Input<'s>, tree: &yaml::Tree<'_>) -> Option<Node<'s>> {
         rules: Rules::Resource,
         carrier: &Carrier::Same,
         first: BTreeMap::new(),
-        shared: HashMap::new(),
+        shared: HashMap::default(),
     };
-    let head = tree.root().entries().filter(|entry| ["apiVersion", "kind", "metadata"].contains(&entry.key));
+    let head = tree.root().entries().filter(|entry| HEAD.contains(&entry.key));
     let head: Vec<Entry<'_>> = head.map(|entry| reader.entry(&entry, 1).ok()).collect::<Option<_>>()?;
     let root = Node { value: Value::Map(head.into()), place: tree.root().text_span() };
     root.at(&["metadata", "name"])?.scalar()?;
     Some(root)
 }
 
-/// The head of a document, if no rule looks at its kind and there is no doubt about it.
-fn head<'s>(input: Input<'s>, margin: &Margin<'s>, range: &Range<u32>) -> Option<Node<'s>> {
-    let [_, kind] = margin.top_level_values(range.clone(), ["apiVersion", "kind"])?;
-    // Lists are taken apart, and of an account that a binding names it may be unclear which one is meant.
-    if model::relevant(kind) || kind.ends_with("List") || kind.ends_with("RoleBinding") {
-        return None;
-    }
-    let text = || input.text.get(range.start as usize..range.end as usize).unwrap_or("");
-    if kind == "ConfigMap" && model::tells_stop_time(text()) {
-        return None;
-    }
+/// The same by the first column alone, if that leaves no doubt.
+fn skimmed_definition<'s>(input: Input<'s>, margin: &Margin<'s>, range: &Range<u32>) -> Option<Node<'s>> {
+    margin.top_level_values(range.clone(), ["apiVersion", "kind"]).filter(|[_, kind]| *kind == DEFINITION)?;
     let mut root = Node::empty_map(Span::new(input.source, range.start, range.end));
-    for key in ["apiVersion", "kind", "metadata"] {
+    for key in HEAD {
         let mut found = Documents::default();
         read_one(input, input.text, margin.entry(range.clone(), key)?, Rules::Resource, &Carrier::Same, &mut found);
-        let entry = found.values.first().and_then(|value| value.entry(key)).filter(|_| found.errors.is_empty())?;
+        let is_clean = found.errors.is_empty() && found.duplicates.is_empty();
+        let entry = found.values.first().and_then(|value| value.entry(key)).filter(|_| is_clean)?;
         root.set(entry.key.clone(), entry.key_place, entry.value.clone());
     }
     // Without a name, there is something to say about it.
@@ -195,7 +188,7 @@ fn take_over<'s>(
         // Of two values of a key, a patch of an object has its first one merged. A list of operations has the last.
         let is_object = rules == Rules::Resource && tree.root().value() == yaml::Value::Mapping;
         let first = if is_object { tree.first_values() } else { BTreeMap::new() };
-        let mut reader = Reader { input, rules, carrier, first, shared: HashMap::new() };
+        let mut reader = Reader { input, rules, carrier, first, shared: HashMap::default() };
         match reader.node(tree.root(), 0) {
             Ok(value) => found.values.extend(Some(value).filter(|value| !value.is_null())),
             Err(place) => found.errors.push(too_deep(place)),
@@ -333,22 +326,22 @@ impl<'s> Reader<'s, '_> {
     fn entry(&mut self, entry: &yaml::Entry<'_>, depth: usize) -> Result<Entry<'s>, Span> {
         let (key_span, value) = self.first.get(&entry.key_span).copied().unwrap_or((entry.key_span, entry.value));
         let key_place = self.carrier.place(key_span);
-        let written = self.slice(key_place);
         // A key such as `on` is a truth value for some readers, and then reads `true`.
-        let is_word = matches!(entry.key, "true" | "false") && self.rules == Rules::Resource && !is_bool(written);
-        let key =
-            if is_word && !yaml::is_string(written) { Text::Written(written) } else { self.text(entry.key, key_place) };
+        let is_truth = matches!(entry.key, "true" | "false") && self.rules == Rules::Resource;
+        let word = is_truth.then(|| self.slice(key_place)).filter(|word| !is_bool(word) && !yaml::is_string(word));
+        let key = word.map_or_else(|| self.text(entry.key, key_place), Text::Written);
         Ok(Entry { key, key_place, value: self.node(value, depth)? })
     }
 
     /// A string, of the file's own text where it reads the same there.
     fn text(&self, text: &str, place: Span) -> Text<'s> {
         let written = self.slice(place);
-        let inner = written.get(1..written.len().saturating_sub(1)).unwrap_or("");
+        let inner = || written.get(1..written.len().saturating_sub(1)).unwrap_or("");
         match text {
             "" => Text::Written(""),
-            _ if written == text => Text::Written(written),
-            _ if inner == text => Text::Written(inner),
+            // Most texts are the file's own, which their addresses tell without a look at them.
+            _ if std::ptr::eq(written, text) || written == text => Text::Written(written),
+            _ if inner() == text => Text::Written(inner()),
             _ => Text::Made(text.into()),
         }
     }

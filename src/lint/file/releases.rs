@@ -22,10 +22,10 @@ pub(in crate::lint) fn of(files: &[File]) -> Vec<Release> {
     }
     let orders = || focus().flat_map(|file| file.objects.iter().filter_map(move |object| Some((file, order(object)?))));
     if orders().next().is_some() {
-        // Files come in the order of their paths, so that most are in the folder of the one before.
-        let by_folder = files.chunk_by(|one, next| one.source.folder() == next.source.folder());
-        let folders: HashSet<&str> =
-            by_folder.filter_map(<[File]>::first).flat_map(|file| ancestors(file.source.location())).collect();
+        let mut folders: HashSet<&str> = HashSet::default();
+        for file in files {
+            ancestors(file.source.location()).take_while(|folder| folders.insert(folder)).for_each(drop);
+        }
         for (file, (object, delivery)) in orders() {
             let paths: Vec<&str> =
                 delivery.folders.iter().filter_map(|folder| Some(folder.path.known()?.as_str())).collect();
@@ -60,7 +60,7 @@ fn is_here(file: &str, path: &str, folders: &HashSet<&str>) -> bool {
     path.is_empty() || path == "." || ancestors(file).chain([""]).any(|top| folders.contains(below(top).as_str()))
 }
 
-/// The folders that a file is in.
+/// The folders that a file is in, from the inside.
 fn ancestors(file: &str) -> impl Iterator<Item = &str> {
-    file.match_indices('/').map(|(end, _)| file.get(..end).unwrap_or(""))
+    memchr::memrchr_iter(b'/', file.as_bytes()).map(|end| file.get(..end).unwrap_or(""))
 }

@@ -5,6 +5,7 @@ use std::sync::{Mutex, PoisonError};
 
 use foldhash::HashMap;
 
+use super::orders::tops;
 use crate::compose::Rendering;
 use crate::compose::kustomize::Found;
 use crate::compose::roots::Recipes;
@@ -124,7 +125,7 @@ pub(super) fn is_part_of_a_repository<'f>(
     if missing < MANY {
         return false;
     }
-    let tops: BTreeSet<&str> = files.filter_map(|file| file.source.location().get(..file.source.project)).collect();
+    let tops = tops(files);
     let is_repository = |top: &&str| matches!(around(&format!("{top}/.git")), Beyond::File | Beyond::Folder);
     !tops.iter().any(is_repository)
 }

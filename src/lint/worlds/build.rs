@@ -85,11 +85,6 @@ impl Worlds {
                 found => found,
             };
             let look = |path: &str| charts.look(path).unwrap_or_else(|| in_project(path));
-            // These take values from any object.
-            let takes_values = |file: &&File| {
-                let text = file.whole_text().unwrap_or("");
-                ["vars", "replacements", "transformers", "components"].iter().any(|word| text.contains(word))
-            };
             let follow = |path: &str| match paths.look(path).is_none().then(|| around(path)) {
                 Some(Beyond::Linked(folder)) => Some(folder),
                 _ => None,
@@ -106,8 +101,7 @@ impl Worlds {
                 (!inner.any(is_other)).then(|| first.to_owned())
             };
             let kustomize = Kustomize::new(&look).following(&follow).looking_within(&within).reading(&script);
-            let is_whole = by_folder.values().any(takes_values);
-            let kustomize = if is_whole { kustomize.without_definitions() } else { kustomize.for_rules() };
+            let kustomize = kustomize.without_definitions();
             let is_known = |folder: &str| by_folder.get(folder).is_some_and(|file| !has_changed(&file.id));
             let before = self.recipes.len();
             self.recipes.retain(|folder, _| is_known(folder));

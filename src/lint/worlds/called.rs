@@ -2,6 +2,8 @@
 
 use std::collections::BTreeSet;
 
+use foldhash::HashSet;
+
 use super::around::{Call, Calls};
 use super::paths::folder_of;
 use super::pattern::Pattern;
@@ -12,9 +14,15 @@ use crate::compose::roots::{self, Recipes};
 /// developer's own environment is made, and production, unless that is what several parts of production begin with.
 pub(in crate::lint) fn overlays(recipes: &Recipes, calls: Calls<'_>) -> BTreeSet<String> {
     let is_production = |folder: &str| is_for_users(folder.rsplit('/').next().unwrap_or(folder));
-    let named = recipes.keys().flat_map(|user| {
-        let beside = roots::below(recipes, user).filter(move |folder| folder_of(folder) == folder_of(user));
-        beside.map(move |folder| (folder, is_production(user)))
+    let named = recipes.iter().flat_map(|(user, recipe)| {
+        // Few name anything beside them, which is told sooner than what that is.
+        let is_beside = move |folder: &str| folder_of(folder) == folder_of(user);
+        let below = recipe.names.iter().any(|(path, _)| is_beside(path)).then(|| roots::below(recipes, user));
+        below
+            .into_iter()
+            .flatten()
+            .filter(move |folder| is_beside(folder))
+            .map(move |folder| (folder, is_production(user)))
     });
     let named: BTreeSet<(&str, bool)> = named.collect();
     let is_wanted = |folder: &str| {
@@ -31,7 +39,7 @@ pub(super) struct Called<'r> {
     /// The folders.
     folders: BTreeSet<String>,
     /// All that they are made of, and they themselves.
-    parts: BTreeSet<&'r str>,
+    parts: HashSet<&'r str>,
     /// Whether they say of anything that is here how to build or apply it.
     are_known: bool,
     /// The folders that they may mean, too.
@@ -62,8 +70,8 @@ impl<'r> Called<'r> {
                 folders.extend(roots::delivered(recipes, file, path));
             }
         }
-        let known = recipes.keys().filter(|folder| folders.contains(*folder));
-        let parts = known.flat_map(|folder| roots::parts(recipes, folder)).collect();
+        let known = folders.iter().filter_map(|folder| recipes.get_key_value(folder));
+        let parts = roots::parts_of_all(recipes, known.map(|(folder, _)| folder.as_str()));
         Self { folders, parts, are_known, open, telling }
     }
 

@@ -1,10 +1,10 @@
 //! What becomes of the files, once it is known what is built from them: which are judged there, which are left out, and which
 //! were forgotten.
 
-use std::cell::LazyCell;
+use std::cell::{LazyCell, OnceCell};
 use std::collections::{BTreeMap, BTreeSet};
 
-use foldhash::HashMap;
+use foldhash::{HashMap, HashSet};
 
 use super::around::Calls;
 use super::called::Called;
@@ -67,12 +67,14 @@ impl Worlds {
         let managed = self.managed(kustomizations);
         // Those that leave out something which belongs to what they apply.
         let mut recipes: BTreeSet<SourceId> = BTreeSet::new();
-        let parts = if refused.is_empty() { BTreeSet::new() } else { roots::only_parts(&self.recipes) };
-        let is_left_out = |folder: &str| self.roots.as_ref().is_some_and(|(_, roots)| roots.left_out.contains(folder));
+        let parts = if refused.is_empty() { HashSet::default() } else { roots::only_parts(&self.recipes) };
+        let left_out: HashSet<&str> =
+            self.roots.iter().flat_map(|(_, roots)| &roots.left_out).map(String::as_str).collect();
         let off = roots::switched_off(&self.recipes);
         for file in files.clone() {
             let location = file.source.location();
-            if is_left_out(folder_of(location)) || off.contains(location) {
+            let folder = folder_of(location);
+            if left_out.contains(folder) || off.contains(location) {
                 self.fates.entry(file.id).or_insert(Fate::LeftOut);
                 continue;
             }
@@ -82,9 +84,7 @@ impl Worlds {
             }
             // What was rendered and is kept beside it is applied by somebody else.
             let is_free = refused.contains(&file.id) || !file.origins.is_empty() || is_kustomization(location);
-            let Some(recipe) =
-                managed.get(folder_of(location)).filter(|_| !is_free && !self.fates.contains_key(&file.id))
-            else {
+            let Some(recipe) = managed.get(folder).filter(|_| !is_free && !self.fates.contains_key(&file.id)) else {
                 continue;
             };
             let text = recipe.whole_text().unwrap_or("");
@@ -128,7 +128,8 @@ impl Worlds {
             by_flux: &self.by_flux,
             orders: orders.map(|file| file.source.location()).collect(),
             open: &self.meant,
-            tops: files.clone().map(orders::top).collect(),
+            tops: orders::tops(files.clone()),
+            parts: OnceCell::new(),
         };
         let beside: BTreeSet<&str> = delivered.iter().map(|folder| folder_of(folder)).collect();
         let (mut neglected, mut copied) = (Neglected::default(), BTreeSet::new());
@@ -164,7 +165,7 @@ impl Worlds {
             // Who begins with a part of one applies that part.
             let others = self.all.iter().filter_map(|world| world.folder.as_ref());
             let others = others.filter(|folder| !neglected.passed_over.contains(*folder));
-            let applied: BTreeSet<&str> = others.flat_map(|folder| roots::parts(&self.recipes, folder)).collect();
+            let applied = roots::parts_of_all(&self.recipes, others.map(String::as_str));
             let unused = neglected.passed_over.iter().filter(|folder| !applied.contains(folder.as_str()));
             neglected.left_over.extend(unused.cloned());
         }

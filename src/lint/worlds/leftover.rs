@@ -1,6 +1,9 @@
 //! Folders that are left over: nobody applies them, though somebody is told to apply those beside them.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::cell::OnceCell;
+use std::collections::BTreeSet;
+
+use foldhash::{HashMap, HashSet};
 
 use super::is_below;
 use super::orders::is_of_examples;
@@ -22,11 +25,13 @@ pub(super) struct Told<'w> {
     /// The folders that Flux applies, also those without a kustomization.
     pub(super) by_flux: &'w BTreeSet<String>,
     /// The files that say so.
-    pub(in crate::lint) orders: BTreeSet<&'w str>,
+    pub(in crate::lint) orders: HashSet<&'w str>,
     /// The folders that they may mean, too.
     pub(in crate::lint) open: &'w [Pattern],
     /// The folders in which their projects begin.
     pub(super) tops: BTreeSet<&'w str>,
+    /// All that is made of what somebody is told to apply; worked out when first asked for.
+    pub(super) parts: OnceCell<HashSet<&'w str>>,
 }
 
 /// How many folders of some are applied, and how many there are.
@@ -52,7 +57,7 @@ impl<'w> Told<'w> {
     /// near them; and bases that nothing begins with. Elsewhere they may be for another repository, and at the top for people,
     /// who begin a cluster.
     pub(super) fn left_over(&self) -> BTreeSet<&'w str> {
-        let mut applied: BTreeSet<&str> = BTreeSet::new();
+        let mut applied: HashSet<&str> = HashSet::default();
         let mut others = Vec::new();
         for root in &self.roots.applied {
             let parts = roots::parts(self.recipes, root);
@@ -63,7 +68,7 @@ impl<'w> Told<'w> {
             }
         }
         let mut all = Share::default();
-        let mut below: BTreeMap<&str, Share> = BTreeMap::new();
+        let mut below: HashMap<&str, Share> = HashMap::default();
         for folder in self.recipes.iter().filter(|(_, recipe)| !recipe.is_component).map(|(folder, _)| folder.as_str())
         {
             let is_applied = applied.contains(folder);
@@ -133,9 +138,8 @@ impl<'w> Told<'w> {
             user != folder && !is_below(user, folder) && recipe.names.iter().any(|(path, _)| is_piece(path))
         };
         let is_delivered_as_parts = || {
-            let parts: BTreeSet<&str> =
-                self.delivered.iter().flat_map(|path| roots::parts(self.recipes, path)).collect();
-            !parts.contains(folder) && parts.into_iter().filter(|part| is_piece(part)).count() >= SEVERAL
+            let parts = self.parts.get_or_init(|| roots::parts_of_all(self.recipes, self.delivered.iter().copied()));
+            !parts.contains(folder) && parts.iter().filter(|part| is_piece(part)).count() >= SEVERAL
         };
         (self.delivered.iter().any(|path| is_piece(path))
             || is_delivered_as_parts()
@@ -195,9 +199,10 @@ mod tests {
             roots,
             delivered: delivered.iter().copied().collect(),
             by_flux: &NOBODY,
-            orders: BTreeSet::from(["clusters/eu/apps.yaml"]),
+            orders: HashSet::from_iter(["clusters/eu/apps.yaml"]),
             open: &[],
             tops: BTreeSet::from([""]),
+            parts: OnceCell::new(),
         }
     }
 

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use foldhash::HashMap;
+use foldhash::{HashMap, HashSet};
 
 use super::is_below;
 use super::leftover::up_from;
@@ -93,6 +93,13 @@ pub(in crate::lint) fn top(file: &File) -> &str {
     file.source.location().get(..file.source.project).unwrap_or("")
 }
 
+/// The folders in which the projects of some files begin.
+pub(super) fn tops<'f>(files: impl Iterator<Item = &'f File>) -> BTreeSet<&'f str> {
+    let mut tops = BTreeSet::new();
+    tops.extend(files.map(top));
+    tops
+}
+
 /// Whether a path is that of the whole repository.
 fn is_top(path: &str) -> bool {
     path.trim_matches(['.', '/']).is_empty()
@@ -135,7 +142,7 @@ pub(super) fn delivered_by_all<'f>(
             tellers.entry(folder).or_default().push(file.id);
         }
     }
-    let mut parts: HashMap<&str, BTreeSet<&str>> = HashMap::default();
+    let mut parts: HashMap<&str, HashSet<&str>> = HashMap::default();
     let mut is_in_force = |file: &'f File| {
         let location = file.source.location();
         let is_told =
