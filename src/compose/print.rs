@@ -1,6 +1,6 @@
 //! Built values as YAML, with the place that decided each piece of it.
 
-use std::sync::Arc;
+use std::borrow::Cow;
 
 use super::Places;
 use super::value::{Entry, Node, Text, Value};
@@ -93,12 +93,12 @@ impl<'t> Printer<'t> {
             Value::Text(text) => self.string(text, node.place, indent),
         };
         self.push(start, node.place, verbatim);
-        let is_one_line = match &node.value {
+        let is_one_line = || match &node.value {
             Value::Map(entries) => entries.is_empty(),
             Value::List(items) => items.is_empty(),
             _ => self.text.get(start..).is_some_and(|text| !text.contains('\n')),
         };
-        if is_one_line {
+        if self.comment.is_some() && is_one_line() {
             self.say_place(node.place);
         }
     }
@@ -110,12 +110,12 @@ impl<'t> Printer<'t> {
         }
     }
 
-    fn entries(&mut self, entries: &Arc<Vec<Entry<'_>>>, indent: usize) {
-        let mut order: Vec<&Entry<'_>> = entries.iter().collect();
+    fn entries(&mut self, entries: &[Entry<'_>], indent: usize) {
+        let mut entries = Cow::Borrowed(entries);
         if self.look == Look::Canonical {
-            order.sort_by(|a, b| natural(&a.key, &b.key));
+            entries.to_mut().sort_by(|a, b| natural(&a.key, &b.key));
         }
-        for (index, entry) in order.into_iter().enumerate() {
+        for (index, entry) in entries.iter().enumerate() {
             if index > 0 {
                 self.line(indent);
             }
@@ -142,8 +142,11 @@ impl<'t> Printer<'t> {
     }
 
     fn line(&mut self, indent: usize) {
-        self.text.push('\n');
-        self.text.extend(std::iter::repeat_n(' ', indent));
+        const BLANKS: &str = "\n                                ";
+        match BLANKS.get(..=indent) {
+            Some(line) => self.text.push_str(line),
+            None => self.text.extend(std::iter::once('\n').chain(std::iter::repeat_n(' ', indent))),
+        }
     }
 
     fn word(&mut self, word: &str) -> bool {
@@ -167,7 +170,7 @@ impl<'t> Printer<'t> {
 
     /// A string; long ones may take several lines.
     fn string(&mut self, text: &Text<'_>, place: Span, indent: usize) -> bool {
-        if text.contains('\n') && can_be_block(text) {
+        if memchr::memchr(b'\n', text.as_bytes()).is_some() && can_be_block(text) {
             self.lines(text, place, indent);
             return false;
         }
@@ -178,12 +181,13 @@ impl<'t> Printer<'t> {
     fn short(&mut self, text: &Text<'_>, place: Span) -> bool {
         if self.look == Look::Written
             && matches!(text, Text::Written(_))
+            && !is_at(text, place)
             && let Some(written) = (self.text_of)(place).filter(|written| is_quoted(written, text))
         {
             self.text.push_str(written);
             return true;
         }
-        if can_be_plain(text) {
+        if is_word(text) && yaml::is_string(text) || can_be_plain(text) {
             self.text.push_str(text);
             return is_at(text, place);
         }
@@ -294,6 +298,12 @@ fn is_at(text: &Text<'_>, place: Span) -> bool {
 fn is_quoted(written: &str, text: &str) -> bool {
     let inner = written.get(1..written.len().saturating_sub(1));
     written.len() == text.len() + 2 && inner == Some(text) && written.starts_with(['"', '\'']) && !text.contains('\n')
+}
+
+/// Whether a text is a name as nearly all keys and most values are, which is told much sooner than all else.
+fn is_word(text: &str) -> bool {
+    let is_inside = |byte: u8| byte.is_ascii_alphanumeric() | matches!(byte, b'-' | b'.' | b'/' | b'_');
+    text.as_bytes().first().is_some_and(u8::is_ascii_alphabetic) && text.bytes().all(is_inside)
 }
 
 /// Whether a string can stand without quotes and is still one.

@@ -3,6 +3,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use foldhash::HashSet;
+use foldhash::fast::RandomState;
+use indexmap::IndexMap;
 
 use super::kustomize::{NamedAs, join};
 
@@ -17,8 +19,8 @@ pub struct Recipe {
     pub off: Vec<String>,
 }
 
-/// The kustomizations of a project, by their folders.
-pub type Recipes = BTreeMap<String, Recipe>;
+/// The kustomizations of a project, by their folders and in the order of these.
+pub type Recipes = IndexMap<String, Recipe, RandomState>;
 
 /// Who applies the folders of a project.
 #[derive(Clone, Debug, Default)]

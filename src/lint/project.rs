@@ -280,7 +280,8 @@ impl<'f> Project<'f> {
         let mut last = self.finish(findings);
         silence::reclassify(&mut last, &groups);
         diagnostics.extend(last);
-        diagnostics.sort_by(|a, b| a.finding.span.cmp(&b.finding.span).then_with(|| a.rule.id.cmp(b.rule.id)));
+        // They are large, and this moves each of them once.
+        diagnostics.sort_by_cached_key(|diagnostic| (diagnostic.finding.span, diagnostic.rule.id));
         self.merge_built(&mut diagnostics, &silenced);
         generated::settle(&mut diagnostics, |id| self.file(id), |id| self.fate(id) == Some(Fate::Built));
         Checked { diagnostics, silenced }

@@ -1,5 +1,7 @@
 //! Which workloads clients reach, and through which containers.
 
+use memchr::memmem::Finder;
+
 use super::select::{Match, matches};
 use crate::cluster::numbers::sibling::is_for_work;
 use crate::cluster::platform::image::{Image, is_gateway_proxy, is_sidecar};
@@ -250,7 +252,10 @@ impl Cluster<'_> {
     /// Whether a container is told the name of a Service that leads to others, as in `http://shop:8080`.
     fn is_called(&self, service: Of<'_, Service>) -> bool {
         let is_name = |c: char| c.is_ascii_alphanumeric() || c == '-';
-        let names = |text: &str| text.split(|c| !is_name(c)).any(|word| word == service.object.name());
+        let name = service.object.name();
+        let finder = Finder::new(name);
+        let names =
+            |text: &str| finder.find(text.as_bytes()).is_some() && text.split(|c| !is_name(c)).any(|word| word == name);
         let is_behind = |id: u32| self.workloads_of_service(service).any(|workload| workload.id == id);
         let others = self.all.workloads.iter().filter(|id| !is_behind(**id));
         let workloads = others.filter_map(|&id| self.workload(id));

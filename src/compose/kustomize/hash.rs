@@ -59,7 +59,7 @@ fn json(node: &Node<'_>) -> String {
 }
 
 fn quoted(text: &str) -> String {
-    let mut quoted = serde_json::Value::from(text).to_string();
+    let mut quoted = serde_json::to_string(text).unwrap_or_default();
     for (sign, code) in
         [('<', "\\u003c"), ('>', "\\u003e"), ('&', "\\u0026"), ('\u{2028}', "\\u2028"), ('\u{2029}', "\\u2029")]
     {

@@ -2,6 +2,8 @@
 //!
 //! Source: kustomize `kyaml/resid/gvk.go` and `api/internal/builtins/SortOrderTransformer.go`.
 
+use std::borrow::Cow;
+
 use super::format::{field, help, items, refused, text};
 use super::object::Object;
 use crate::compose::value::Node;
@@ -41,8 +43,8 @@ fn rank<T: AsRef<str>>(kind: &str, first: &[T], last: &[T]) -> (i32, usize) {
 }
 
 fn name(group: &str, version: &str, kind: &str) -> String {
-    let or = |text: &str, none: &str| if text.is_empty() { none.to_owned() } else { text.to_owned() };
-    format!("{}_{}_{}", or(group, "~G"), or(version, "~V"), or(kind, "~K"))
+    let or = |text, none| if str::is_empty(text) { none } else { text };
+    [or(group, "~G"), or(version, "~V"), or(kind, "~K")].join("_")
 }
 
 /// Sorts objects as the root kustomization wants them.
@@ -51,14 +53,14 @@ pub(super) fn sort(objects: &mut [Object<'_>], options: Option<&Node<'_>>) {
         return;
     }
     let own = options.and_then(|options| field(options, "legacySortOptions"));
-    let list = |name: &str, usual: &[&'static str]| match own {
-        Some(own) => items(own, name).iter().filter_map(Node::as_str).map(str::to_owned).collect(),
-        None => usual.iter().map(|kind| (*kind).to_owned()).collect::<Vec<_>>(),
+    let list = |name: &str, usual: &'static [&'static str]| match own {
+        Some(own) => items(own, name).iter().filter_map(Node::as_str).collect(),
+        None => Cow::Borrowed(usual),
     };
     let (first, last) = (list("orderFirst", &FIRST), list("orderLast", &LAST));
     objects.sort_by_cached_key(|object| {
         let namespace = if object.namespace().is_empty() { "~X" } else { object.namespace() };
         let kind = name(object.group(), object.version(), object.kind());
-        (rank(object.kind(), &first, &last), kind, format!("{namespace}|{}", object.name()))
+        (rank(object.kind(), &first, &last), kind, [namespace, "|", object.name()].concat())
     });
 }

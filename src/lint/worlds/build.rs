@@ -115,6 +115,7 @@ impl Worlds {
                 part.into_iter().map(|folder| (folder.to_owned(), recipe(&kustomize, folder, text(folder)))).collect()
             });
             self.recipes.extend(recipes);
+            self.recipes.sort_keys();
             if changed.is_none() {
                 self.is_part = is_known_part
                     .unwrap_or_else(|| is_part_of_a_repository(&self.recipes, files.clone(), &in_project, &around));

@@ -236,7 +236,7 @@ mod tests {
     fn pieces_are_applied_without_their_folder() {
         let names = vec![("volumes/eu".to_owned(), NamedAs::Resource)];
         let user = Recipe { names, ..Recipe::default() };
-        let recipes = Recipes::from([
+        let recipes = Recipes::from_iter([
             ("clusters/eu".to_owned(), user),
             ("volumes".to_owned(), Recipe::default()),
             ("volumes/eu".to_owned(), Recipe::default()),
@@ -312,7 +312,7 @@ mod tests {
 
     #[test]
     fn a_folder_above_that_is_built_says_what_belongs_to_it() {
-        let recipes = Recipes::from([
+        let recipes = Recipes::from_iter([
             (
                 "clusters/eu".to_owned(),
                 Recipe { names: vec![("clusters/eu/apps".to_owned(), NamedAs::Resource)], ..Recipe::default() },
