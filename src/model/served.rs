@@ -163,15 +163,15 @@ fn resembling(kind: &str) -> Option<&'static Served> {
         return None;
     }
     let letters = letters(kind);
-    let near = SERVED.iter().zip(LETTERS.iter()).filter(|(served, theirs)| {
+    let allowed = |served: &Served| if served.kind.len() < LONG { 1 } else { 2 };
+    let near = SERVED.iter().zip(LETTERS.iter()).filter_map(|(served, theirs)| {
         // One mistake takes away at most one of the letters that occur, and adds at most one.
-        let differ = (letters & !**theirs).count_ones().max((**theirs & !letters).count_ones());
-        served.kind.len().abs_diff(kind.len()) <= 2 && differ <= 2
+        let differ = (letters & !theirs).count_ones().max((theirs & !letters).count_ones()) as usize;
+        (served.kind.len().abs_diff(kind.len()).max(differ) <= allowed(served)).then_some(served)
     });
-    let near = near.map(|(served, _)| served);
     let mistakes = near.map(|served| (typing_mistakes(&lower(kind), &lower(served.kind)), served));
     let (mistakes, served) = mistakes.min_by_key(|(mistakes, _)| *mistakes)?;
-    (mistakes <= if served.kind.len() < LONG { 1 } else { 2 }).then_some(served)
+    (mistakes <= allowed(served)).then_some(served)
 }
 
 fn lower(kind: &str) -> String {

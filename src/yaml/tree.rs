@@ -109,11 +109,13 @@ impl<'s> Tree<'s> {
         self.text
     }
 
+    #[inline]
     fn node(&self, id: u32) -> NodeData {
         let nothing = NodeData { start: 0, end: 0, style: Style::Plain, kind: Kind::Null };
         self.nodes.get(id as usize).copied().unwrap_or(nothing)
     }
 
+    #[inline]
     pub(super) fn str(&self, text: Text) -> &str {
         match text {
             Text::Source(start, end) => self.text.get(start as usize..end as usize),
@@ -166,6 +168,7 @@ enum Source<'t> {
 impl<'t> Iterator for Entries<'t> {
     type Item = Entry<'t>;
 
+    #[inline]
     fn next(&mut self) -> Option<Entry<'t>> {
         match &mut self.0 {
             Source::Written(node, pairs) => pairs.next().map(|pair| node.entry(pair)),
@@ -185,6 +188,7 @@ impl ExactSizeIterator for Entries<'_> {}
 
 impl<'t> Node<'t> {
     /// What it is.
+    #[inline]
     pub fn value(self) -> Value<'t> {
         match self.data().kind {
             Kind::Null | Kind::Alias(_) => Value::Null,
@@ -205,6 +209,7 @@ impl<'t> Node<'t> {
     }
 
     /// Its place, or that of the outermost alias through which it was reached.
+    #[inline]
     pub fn span(self) -> Span {
         match self.alias {
             Some((start, end)) => Span::new(self.tree.source, start, end),
@@ -213,6 +218,7 @@ impl<'t> Node<'t> {
     }
 
     /// Where its own text stands, also when it was reached through an alias.
+    #[inline]
     pub fn text_span(self) -> Span {
         let data = self.data();
         Span::new(self.tree.source, data.start, data.end)
@@ -292,21 +298,25 @@ impl<'t> Node<'t> {
         self.tree.items.get(from as usize..to as usize).unwrap_or(&[])
     }
 
+    #[inline]
     fn data(self) -> NodeData {
         self.tree.node(self.id)
     }
 
+    #[inline]
     fn child(self, id: u32) -> Self {
         Node { tree: self.tree, id, alias: self.alias }.resolved()
     }
 
     /// Follows an alias. Targets are never aliases themselves, so one step is enough.
+    #[inline]
     fn resolved(self) -> Self {
         let data = self.data();
         let Kind::Alias(target) = data.kind else { return self };
         Node { tree: self.tree, id: target, alias: self.alias.or(Some((data.start, data.end))) }
     }
 
+    #[inline]
     fn entry(self, pair: &Pair) -> Entry<'t> {
         let (start, end) = self.alias.unwrap_or((pair.key_start, pair.key_end));
         Entry {

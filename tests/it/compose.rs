@@ -148,6 +148,32 @@ fn what_rules_look_at_does_not_depend_on_the_rest() {
     }
 }
 
+#[test]
+fn a_long_definition_is_read_when_a_patch_or_a_replacement_asks_for_it() {
+    let definition = format!(
+        "apiVersion: apiextensions.k8s.io/v1\nkind: CustomResourceDefinition\nmetadata:\n  name: carts.shop.example\n\
+         spec:\n  group: shop.example\n  versions:\n{}",
+        "  - {name: v1, served: true, storage: true}\n".repeat(1000)
+    );
+    let mark = "patches:\n- target: {kind: CustomResourceDefinition}\n  patch: '{kind: Any, metadata: {name: any, labels: {a: b}}}'\n";
+    let copy = "replacements:\n- source: {kind: CustomResourceDefinition, fieldPath: spec.group}\n  \
+                targets: [{select: {kind: Service}}]\n";
+    for (more, name, is_read) in [(mark.to_owned(), "web", false), ([mark, copy].concat(), "shop.example", true)] {
+        let project = Project::new(&[
+            ("kustomization.yaml".to_owned(), format!("resources: [all.yaml]\n{more}")),
+            (
+                "all.yaml".to_owned(),
+                format!("{definition}---\napiVersion: v1\nkind: Service\nmetadata: {{name: web}}\n"),
+            ),
+        ]);
+        let find = |path: &str| project.find(path);
+        let built = Kustomize::new(&find).without_definitions().build("");
+        let [definition, service] = &built.objects[..] else { panic!("{:?}", built.problems) };
+        assert_eq!(definition.root.at(&["metadata", "labels", "a"]).and_then(Node::as_str), Some("b"));
+        assert_eq!((service.name(), definition.root.get("spec").is_some()), (name, is_read));
+    }
+}
+
 /// The documents of a text as JSON with sorted keys.
 fn values(text: &str) -> Vec<serde_json::Value> {
     let mut values = Vec::new();

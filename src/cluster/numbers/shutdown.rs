@@ -462,10 +462,10 @@ static OWN_DELAYS: LazyLock<Vec<OwnDelay>> =
     LazyLock::new(|| crate::cluster::platform::data::rows(include_str!("../../../data/own-delays.yaml")));
 
 impl OwnDelay {
+    /// Whether a word, without the dashes in front of it, is the one that this is about.
     fn is_told_by(&self, word: &str) -> bool {
-        let flag = word.trim_start_matches('-');
-        self.flag.as_deref().is_some_and(|known| flag.starts_with(known))
-            || self.word.as_deref().is_some_and(|known| word.to_ascii_lowercase().contains(known))
+        let has = |known: &str| word.len() >= known.len() && word.to_ascii_lowercase().contains(known);
+        self.flag.as_deref().is_some_and(|known| word.starts_with(known)) || self.word.as_deref().is_some_and(has)
     }
 }
 
@@ -480,7 +480,8 @@ fn told_delays(container: ContainerRef<'_>) -> impl Iterator<Item = (&OwnDelay, 
     let words = move || lists().filter_map(|word| Some((word.known()?.as_str(), word.place()?)));
     let next = words().skip(1).map(|(word, _)| Some(word)).chain([None]);
     let flags = words().zip(next).filter_map(|((word, place), next)| {
-        let row = OWN_DELAYS.iter().find(|row| row.is_told_by(word))?;
+        let flag = word.trim_start_matches('-');
+        let row = OWN_DELAYS.iter().find(|row| row.is_told_by(flag))?;
         Some((row, word.split_once('=').map(|(_, value)| value).or(next), place))
     });
     let variables = container.container.env.iter().filter_map(|entry| {

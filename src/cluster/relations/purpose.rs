@@ -2,6 +2,7 @@
 
 mod files;
 mod names;
+mod releases;
 
 use crate::source::Source;
 pub(crate) use files::Purposes;

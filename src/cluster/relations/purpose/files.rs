@@ -1,11 +1,11 @@
 //! What the files of a run are for, each by its place among the others.
 
-use std::cmp::Ordering;
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use foldhash::HashMap;
 
+use super::releases::Releases;
 use super::{Purpose, is_for_users, is_part_of_course, speaks_for, teaches, trial_or_lesson};
 use crate::model::Object;
 use crate::source::{Source, SourceId, Sources, Span};
@@ -35,8 +35,7 @@ impl Purposes {
         let mut known: HashMap<&str, Purpose> = HashMap::default();
         let mut names: HashMap<&str, (Purpose, bool)> = HashMap::default();
         let mut files: Vec<(Purpose, Arc<str>)> = Vec::new();
-        let mut releases: HashMap<String, (Vec<u32>, usize)> = HashMap::default();
-        let mut frozen: HashMap<&str, BTreeMap<Vec<u32>, Vec<usize>>> = HashMap::default();
+        let mut releases = Releases::default();
         let (mut parts_of_course, mut for_users) = (BTreeSet::new(), BTreeSet::new());
         let mut projects: Vec<&str> = Vec::new();
         for (id, source) in (0..).zip(sources.iter()) {
@@ -62,27 +61,10 @@ impl Purposes {
             }
             let kept = source.map_or(Purpose::Use, |source| Purpose::of_copy(source.within_project()));
             files.push((last.1.max(by_name).max(kept), Arc::clone(&last.0)));
-            if let Some((above, version)) = source.and_then(|source| folder_of_release(source.within_project())) {
-                frozen.entry(above).or_default().entry(version).or_default().push(files.len() - 1);
-            }
-            // Of what each release gets a file of, only the newest one is still applied.
-            if let Some((name, version)) = source.and_then(|source| release(source.within_project())) {
-                let this = (version, files.len() - 1);
-                let newest = releases.entry(name).or_insert_with(|| this.clone());
-                let older = match this.0.cmp(&newest.0) {
-                    Ordering::Greater => std::mem::replace(newest, this).1,
-                    Ordering::Less => this.1,
-                    Ordering::Equal => continue,
-                };
-                files.get_mut(older).into_iter().for_each(|(purpose, _)| *purpose = Purpose::Aside.max(*purpose));
-            }
+            releases.add(files.len() - 1, source.map_or("", Source::within_project));
         }
-        // The same holds for folders of releases, whatever the files in them are called.
-        for mut versions in frozen.into_values().filter(|versions| versions.len() >= SEVERAL) {
-            versions.pop_last();
-            for id in versions.into_values().flatten() {
-                files.get_mut(id).into_iter().for_each(|(purpose, _)| *purpose = Purpose::Aside.max(*purpose));
-            }
+        for id in releases.older() {
+            files.get_mut(id).into_iter().for_each(|(purpose, _)| *purpose = Purpose::Aside.max(*purpose));
         }
         let teaches = |project: &&str| teaches(project.rsplit('/').next().unwrap_or(project));
         let is_course = parts_of_course.len() >= SEVERAL || !projects.is_empty() && projects.iter().all(teaches);
@@ -134,45 +116,6 @@ impl Purposes {
     pub(in crate::cluster) fn folder(&self, place: Span) -> &str {
         self.files.get(place.source.0 as usize).map_or("", |(_, folder)| folder)
     }
-}
-
-/// What is above a folder that is called after a release, such as `install/v1.4.0-rc1`, and the numbers of that.
-fn folder_of_release(path: &str) -> Option<(&str, Vec<u32>)> {
-    let (folders, _) = path.rsplit_once('/')?;
-    let mut start = 0;
-    folders.split('/').find_map(|folder| {
-        let above = path.get(..start)?;
-        start += folder.len() + 1;
-        let name = folder.strip_prefix('v').unwrap_or(folder);
-        let numbers = name.split(['-', '+']).next()?;
-        let version: Vec<u32> = numbers.split('.').map(str::parse).collect::<Result<_, _>>().ok()?;
-        (version.len() == 3).then_some((above, version))
-    })
-}
-
-/// What a path with a version such as `1.4.0` in it is called without that, and the numbers in it.
-fn release(path: &str) -> Option<(String, Vec<u32>)> {
-    let mut dots =
-        path.match_indices('.').filter(|(at, _)| path.as_bytes().get(at + 1).is_some_and(u8::is_ascii_digit));
-    dots.nth(1)?;
-    let (mut name, mut version) = (String::new(), Vec::new());
-    let mut rest = path;
-    while let Some(start) = rest.find(|c: char| c.is_ascii_digit()) {
-        let (before, from) = rest.split_at(start);
-        let end = from.find(|c: char| !c.is_ascii_digit() && c != '.').unwrap_or(from.len());
-        let (number, after) = from.split_at(end);
-        let parts: Vec<u32> = number.trim_end_matches('.').split('.').filter_map(|part| part.parse().ok()).collect();
-        name.push_str(before);
-        if parts.len() == 3 {
-            name.push('#');
-            version.extend(parts);
-        } else {
-            name.push_str(number);
-        }
-        rest = after;
-    }
-    name.push_str(rest);
-    (!version.is_empty()).then_some((name, version))
 }
 
 /// The folders that a file is in, and its name. What was built has the name of a folder.
