@@ -10,10 +10,13 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         };
         let (title, other, rightful) = (service.title(), stranger.workload.title(), stranger.rightful.title());
         let finding = match (stranger.why, &stranger.target) {
-            (Strangeness::Job, _) => Finding::at(
-                selector.place(),
-                format!("{title} also sends the traffic of {rightful} to {other}, which has other work to do and ends"),
-            ),
+            (Strangeness::Job, _) => {
+                let work = if stranger.workload.is_job() { "and ends" } else { "with the same image" };
+                let message = format!(
+                    "{title} also sends the traffic of {rightful} to {other}, which has other work to do {work}"
+                );
+                Finding::at(selector.place(), message)
+            }
             (Strangeness::NoPort, PortRef::Number(port)) => Finding::at(
                 selector.place(),
                 format!("{title} also sends the traffic of {rightful} to {other}, which does not declare port {port}"),

@@ -1,8 +1,8 @@
 //! Services that select pods which have nothing to do with one another.
 
 use super::exposure::{declares, probes};
-use crate::cluster::platform::image::is_sidecar;
-use crate::cluster::{Cluster, Of, WorkloadRef};
+use crate::cluster::platform::image::{Image, is_sidecar};
+use crate::cluster::{Cluster, ContainerRef, Of, WorkloadRef};
 use crate::model::{ContainerPort, PortRef, Service, ServicePort};
 
 /// A workload behind a Service that cannot answer what the others do.
@@ -24,13 +24,16 @@ pub struct Stranger<'c> {
 pub enum Strangeness {
     /// It has no such port.
     NoPort,
-    /// It has the port, but it is a Job, which does a piece of work and ends.
+    /// It has the port, but other work to do: it is a Job, or a worker.
     Job,
 }
 
+/// What the parts of an application are called that fetch their work themselves.
+const WORKERS: &[&str] = &["beat", "celery", "consumer", "cron", "scheduler", "sidekiq", "worker", "workers"];
+
 impl Cluster<'_> {
-    /// The first workload behind a Service that is a Job, or declares other ports than the one that the Service sends
-    /// traffic to, while another one has it.
+    /// The first workload behind a Service that is a Job or another one's worker, or declares other ports than the one
+    /// that the Service sends traffic to, while another one has it.
     pub fn stranger_of<'c>(&'c self, service: Of<'c, Service>) -> Option<Stranger<'c>> {
         if !self.carries_traffic(service) || !self.selection_is_certain(service.id) {
             return None;
@@ -50,13 +53,16 @@ impl Cluster<'_> {
                 // What a probe asks is there, declared or not.
                 let is_probed = || self.containers(**workload).any(|container| probes(container, &target));
                 let lacks_port = !has(**workload) && self.declares_ports(**workload) && !is_probed();
+                let gets_traffic = matches!(target, PortRef::Number(_)) || has(**workload);
+                let servers = workloads.iter().filter(answers).copied();
+                let is_worker = || gets_traffic && self.works_for(**workload, servers);
                 let has_pods =
                     self.replicas_of(**workload).lowest != Some(0) && workload.suspend.known() != Some(&true);
-                (!workload.is_long_running() || lacks_port) && has_pods
+                (!workload.is_long_running() || lacks_port || is_worker()) && has_pods
             };
             let workload = workloads.iter().find(other)?;
             // Where nobody declares anything, the Job is still none of them.
-            let rightful = workloads.iter().find(answers).or_else(|| {
+            let rightful = workloads.iter().filter(|other| other.id != workload.id).find(answers).or_else(|| {
                 let job = !workload.is_long_running();
                 workloads.iter().find(|workload| job && workload.is_long_running())
             })?;
@@ -70,7 +76,20 @@ impl Cluster<'_> {
         })
     }
 
-    /// Whether a workload behind a Service has none of the ports that the Service sends traffic to, while another one does.
+    /// Whether a workload is the worker of one of some servers: it is called so, and starts another command of the same image.
+    fn works_for<'c>(&'c self, workload: WorkloadRef<'c>, mut servers: impl Iterator<Item = WorkloadRef<'c>>) -> bool {
+        let is_called_so = |it: WorkloadRef<'_>| it.object.name().split('-').any(|part| WORKERS.contains(&part));
+        let Some(own) = self.containers(workload).next().filter(|_| is_called_so(workload)) else { return false };
+        let repository = |it: ContainerRef<'c>| Some(Image::parse(it.container.image()?).repository);
+        let starts_another = |other: ContainerRef<'c>| {
+            repository(other).is_some() && repository(other) == repository(own) && !other.words().eq(own.words())
+        };
+        own.words().next().is_some()
+            && servers.any(|server| !is_called_so(server) && self.containers(server).any(starts_another))
+    }
+
+    /// Whether a workload behind a Service is the worker of another one there, or has none of the ports that the Service sends
+    /// traffic to, while another one does.
     pub(super) fn is_strange_to(&self, workload: WorkloadRef<'_>, service: Of<'_, Service>) -> bool {
         let answers = |workload: WorkloadRef<'_>| {
             service.body.traffic_ports().any(|port| {
@@ -81,11 +100,11 @@ impl Cluster<'_> {
                 })
             })
         };
-        let mut others = self.workloads_of_service(service).filter(|other| other.id != workload.id).peekable();
-        others.peek().is_some()
-            && !answers(workload)
-            && self.declares_ports(workload)
-            && others.any(|other| other.is_long_running() && answers(other))
+        let others = || self.workloads_of_service(service).filter(|other| other.id != workload.id);
+        let servers = || others().filter(|other| other.is_long_running() && answers(*other));
+        others().next().is_some()
+            && (!answers(workload) && self.declares_ports(workload) && servers().next().is_some()
+                || self.works_for(workload, servers()))
     }
 
     /// A label that all workloads behind a Service have but for a stranger, and that one of them is selected by.
