@@ -223,7 +223,7 @@ pub(super) fn set_namespace<'s>(
                     let kept = if std::ptr::eq(spare, first) { object } else { first };
                     second_namespace(spare, kept, namespace, objects)
                 }
-                None => made_one(first, object, namespace),
+                None => made_one(first, object, namespace, is_own),
             });
         }
     }
@@ -232,7 +232,12 @@ pub(super) fn set_namespace<'s>(
 }
 
 /// What to say of two objects that a namespace makes one.
-fn made_one(first: &Object<'_>, object: &Object<'_>, namespace: &Node<'_>) -> Problem {
+fn made_one<'s>(
+    first: &Object<'s>,
+    object: &Object<'s>,
+    namespace: &Node<'_>,
+    is_own: &dyn Fn(&Object<'s>) -> bool,
+) -> Problem {
     let problem = refused(namespace.place, format!("this makes two objects one: {}", object.title()));
     // A Namespace has its name from here now.
     let place = Some(first.place()).filter(|place| *place != namespace.place);
@@ -246,17 +251,27 @@ fn made_one(first: &Object<'_>, object: &Object<'_>, namespace: &Node<'_>) -> Pr
         let before = before(object);
         before == "default" || namespace.as_str() == Some(&before)
     };
-    let step = if object.is_cluster_wide() || !is_meant_for(first) || !is_meant_for(object) {
-        "remove this line, and write `namespace` in the bases that have none: the two belong to different ones"
-    } else if object.is_generated() {
-        &format!(
+    let is_generated_here = object.is_generated() && object.root.place.source == namespace.place.source;
+    // Whoever writes one here for this namespace wants it in place of the other one, wherever that is from.
+    let mut twins = [(object, first), (first, object)].into_iter();
+    let other = twins.find(|(own, _)| is_own(own) && is_meant_for(own)).map(|(_, other)| other);
+    let are_both_meant = is_meant_for(first) && is_meant_for(object);
+    let apart = "remove this line, and write `namespace` in the bases that have none: the two belong to different ones";
+    let step = match other {
+        _ if object.is_cluster_wide() => apart.to_owned(),
+        _ if object.is_generated() && (are_both_meant || is_generated_here && is_meant_for(object)) => format!(
             "write `behavior: merge` and `namespace: {}` in the generator, which then adds to the other one",
             before(first)
-        )
-    } else {
-        "rename one of them, or remove it"
+        ),
+        Some(other) if !is_own(other) && !other.is_generated() => format!(
+            "if the one of this folder is to replace that of the base, take that out by a patch with `$patch: delete` and \
+             `namespace: {}`; else rename one of them",
+            before(other)
+        ),
+        None if !are_both_meant => apart.to_owned(),
+        _ => "rename one of them, or remove it".to_owned(),
     };
-    help(problem, step)
+    help(problem, &step)
 }
 
 /// The same of a Namespace beside that of a base, to which `namespace` gives its name.
