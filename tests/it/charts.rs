@@ -324,6 +324,26 @@ fn a_chart_that_lies_packed_beside_its_folder_is_one() {
 }
 
 #[test]
+fn values_for_a_packed_chart_say_that_its_budget_is_meant_to_block() {
+    let Some((project, write)) = begin_chart("source") else { return };
+    write("source/values.yaml", "budget: {most: 1}\n");
+    write(
+        "source/templates/budget.yaml",
+        "apiVersion: policy/v1\nkind: PodDisruptionBudget\nmetadata: {name: web}\nspec:\n  \
+         maxUnavailable: {{ .Values.budget.most }}\n  selector: {matchLabels: {app: web}}\n",
+    );
+    let packed = Command::new("helm").args(["package", "source", "-d", "charts"]).current_dir(project.path()).output();
+    assert!(packed.unwrap().status.success());
+    std::fs::remove_dir_all(project.path().join("source")).unwrap();
+    write("Chart.yaml", "apiVersion: v2\nname: shop\nversion: 1.0.0\ndependencies: [{name: web, version: 1.0.0}]\n");
+    for (comment, severity) in [("This blocks drains on purpose.", "info"), ("Keeps the shop open.", "error")] {
+        write("values.yaml", &format!("web:\n  # {comment}\n  budget:\n    most: 0\n"));
+        let report = report(project.path(), &["--isolated", "--select", "pdb-blocks-eviction"]);
+        assert_eq!(report["diagnostics"][0]["severity"], severity, "{report}");
+    }
+}
+
+#[test]
 fn a_chart_is_installed_into_any_namespace() {
     let Some((chart, write)) = begin_chart("") else { return };
     let deployment = "metadata: {name: web, namespace: '{{ .Release.Namespace }}'}\nspec:\n  replicas";

@@ -479,6 +479,8 @@ impl Writer<'_, '_> {
         let files: Vec<keys::File<'_>> = self.placer.chart.values.iter().map(keys::File::from).collect();
         let (name, place) = keys::find_whole(&self.below, &path, &files);
         if let Some(place) = place {
+            // Its key has no place, so what is about both stays where the chart is asked for.
+            out.remarks.push(Remark { start: range.start, end: range.end, place, message: format!("set by `{name}`") });
             out.places.push(range, place, false);
         } else if let Some(place) = self.placer.chart.asks_for(&self.below) {
             let (start, end) = (range.start, range.end);

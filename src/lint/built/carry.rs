@@ -43,9 +43,11 @@ impl Carrier<'_> {
         let inside = locate::object_at(&self.world.file, place);
         let beside_patch = if is_chart { None } else { self.help_beside_patch(rule.id, finding) };
         let is_here = !is_chart && beside_patch.is_none();
+        let span = self.world.origin(place);
+        let remarks = self.remarks(place).filter(|remark| !remark.is_key() || remark.place != span);
         let carried = Finding {
-            span: self.world.origin(place),
-            related: finding.related.iter().map(related).chain(self.remarks(place).map(label)).chain(offer).collect(),
+            span,
+            related: finding.related.iter().map(related).chain(remarks.map(label)).chain(offer).collect(),
             repair: finding.repair.as_ref().filter(|_| is_here).and_then(|repair| self.repair(repair)),
             severity: if is_choice { Some(Severity::Info) } else { finding.severity },
             help: switch.map(|adds| format!("the chart has one: {adds}")).or(stays).or(beside_patch).or_else(|| {

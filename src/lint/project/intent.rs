@@ -1,12 +1,12 @@
-//! What somebody wants as it is, and says so in a comment: budgets that block, pods that stop before new ones start, and the
-//! number of replicas.
+//! What somebody wants as it is, and says so in a comment: budgets that block, pods that stop before new ones start, the
+//! number of replicas, and ports that lead nowhere.
 
 use crate::document::Document;
 use crate::finding::{Label, Severity};
 use crate::lint::{File, locate};
 use crate::report::Diagnostic;
 use crate::source::{SourceId, Span, to_u32};
-use crate::yaml::Value;
+use crate::yaml::{Value, indentation};
 
 /// Makes an info of each finding about something that a comment says is wanted.
 pub(super) fn settle<'f>(diagnostics: &mut [Diagnostic], file: impl Fn(SourceId) -> Option<&'f File>) {
@@ -14,7 +14,16 @@ pub(super) fn settle<'f>(diagnostics: &mut [Diagnostic], file: impl Fn(SourceId)
     for diagnostic in diagnostics.iter_mut().filter(told) {
         let place = diagnostic.finding.span;
         let said = match diagnostic.rule.id {
-            "pdb-blocks-eviction" => file(place.source).and_then(|file| said_at(file, place)),
+            "pdb-blocks-eviction" => {
+                // What a chart's values set is explained there.
+                let mut keys = diagnostic.built.iter().flat_map(|built| &built.keys);
+                let in_values = || keys.find_map(|key| said_above(file(key.source)?, *key));
+                file(place.source).and_then(|file| said_at(file, place)).or_else(in_values)
+            }
+            "backend-port-unresolved" | "service-target-port-unresolved" => {
+                let says_so = |text: &str| CLOSED.iter().any(|words| text.contains(words));
+                file(place.source).and_then(|file| reason_at(file, place, &says_so))
+            }
             "recreate-downtime" | "rollout-drops-all-pods" => {
                 let reason = |file| reason_at(file, place, &|_| true).or_else(|| reason_for(file, place, 1, NEVER_TWO));
                 file(place.source).and_then(reason)
@@ -63,7 +72,15 @@ const ONE: &[&str] = &[
     "one instance",
     "only one",
     "1 replica",
+    "singleton",
 ];
+
+/// Words of whoever knows that nothing answers at a port.
+const CLOSED: &[&str] = &["is not open", "is closed", "closed port", "no such port", "port does not exist"];
+
+/// Words of whoever knows what a budget comes to.
+const NO_EVICTION: &[&str] =
+    &[" 0 voluntary", " zero voluntary", " allows no voluntary", " allows no eviction", " allows 0 ", " allows zero "];
 
 /// Words of whoever has switched something off.
 const NONE: &[&str] = &[
@@ -123,8 +140,8 @@ fn is_of_strategy(word: &str) -> bool {
         || word.trim_end_matches('%').parse::<u32>().is_ok()
 }
 
-/// The line of a comment that says that something blocks on purpose. A template cannot be read: there it has to stand right
-/// above the place.
+/// The line of a comment that says that something blocks on purpose. A template and values have no object: there it has to
+/// stand right above the place, or above the key that this is in.
 fn said_at(file: &File, place: Span) -> Option<Span> {
     said_in_object(file, place).or_else(|| said_above(file, place))
 }
@@ -154,8 +171,18 @@ fn said_in_object(file: &File, place: Span) -> Option<Span> {
 }
 
 fn said_above(file: &File, place: Span) -> Option<Span> {
-    let above = file.whole_text()?.get(..place.start as usize)?;
-    let above = above.get(..above.rfind('\n')?)?;
+    let before = file.whole_text()?.get(..place.start as usize)?;
+    let (above, own) = before.rsplit_once('\n')?;
+    let is_inside = |line: &&str| {
+        line.trim().is_empty() || line.trim_start().starts_with('#') || indentation(line) >= indentation(own)
+    };
+    let inside: usize = above.rsplit('\n').take_while(is_inside).map(|line| line.len() + 1).sum();
+    let above_key = || Some(above.get(..above.len().checked_sub(inside)?)?.rsplit_once('\n')?.0);
+    said_at_end(place, above).or_else(|| said_at_end(place, above_key()?))
+}
+
+/// Such a line among the comments that end a text, with which the file of a place begins.
+fn said_at_end(place: Span, above: &str) -> Option<Span> {
     let mut end = above.len();
     let mut lines: Vec<(Span, &str)> = Vec::new();
     for line in above.rsplit('\n').take_while(|line| line.trim_start().starts_with('#')) {
@@ -175,7 +202,15 @@ fn says_so<'t>(lines: impl Iterator<Item = (Span, &'t str)>) -> Option<Span> {
     });
     let words: Vec<(Span, &str)> = words.collect();
     let mut sentences = words.split_inclusive(|(_, word)| word.ends_with(['.', ';', '!', '?']));
-    sentences.find_map(blocks_on_purpose)
+    sentences.find_map(blocks_on_purpose).or_else(|| protects_the_only_one(&words))
+}
+
+/// The place of a comment that wants a pod kept from drains, of which it says that it is the only one.
+fn protects_the_only_one<P: Copy>(words: &[(P, &str)]) -> Option<P> {
+    let text = words.iter().map(|(_, word)| word.to_lowercase()).collect::<Vec<_>>().join(" ");
+    let is_open = ["todo", "fixme", "at least"].iter().any(|mark| text.contains(mark));
+    let is_said = text.contains("drain protection") && ONE.iter().any(|one| text.contains(one));
+    words.first().filter(|_| is_said && !is_open).map(|(place, _)| *place)
 }
 
 /// The place of the word in a sentence that says that something blocks, if it is said to do so on purpose, or that it does
@@ -197,12 +232,13 @@ fn blocks_on_purpose<P: Copy>(sentence: &[(P, &str)]) -> Option<P> {
     let is_open =
         words().any(|(_, word)| UNLESS.contains(&word.as_str()) || word.ends_with("n't") || word.starts_with("avoid"));
     let blocks = words().find(|(_, word)| ["block", "blocks", "blocked", "blocking"].contains(&word.as_str()));
-    blocks.filter(|_| is_wanted && !is_open).map(|(place, _)| place)
+    let allows_none = || words().next().filter(|_| NO_EVICTION.iter().any(|said| format!(" {text} ").contains(said)));
+    blocks.filter(|_| is_wanted).or_else(allows_none).filter(|_| !is_open).map(|(place, _)| place)
 }
 
 #[cfg(test)]
 mod tests {
-    use super::{blocks_on_purpose, said_at};
+    use super::{blocks_on_purpose, said_above, said_at};
     use crate::lint::read;
     use crate::source::{Role, Source, SourceId, Span};
 
@@ -220,12 +256,27 @@ mod tests {
     }
 
     #[test]
+    fn values_say_so_above_the_key_that_the_line_is_in() {
+        let text = "till:\n  # One pod, which allows 0 voluntary evictions.\n  budget:\n    enabled: true\n    least: 1\n  \
+                    other:\n    most: 1\n";
+        let file = read(SourceId(0), Source::new("values.yaml".to_owned(), text.as_bytes().to_vec(), Role::Focus));
+        let said = |word: &str| {
+            let at = u32::try_from(text.find(word).unwrap()).unwrap();
+            said_above(&file, Span::new(SourceId(0), at, at + 4)).is_some()
+        };
+        assert_eq!([said("least"), said("most")], [true, false]);
+    }
+
+    #[test]
     fn only_clear_words_say_that_a_budget_is_meant_to_block() {
         for (text, is_clear) in [
             ("With one replica this intentionally blocks node drains.", true),
             ("Blocks every voluntary disruption until somebody moves the pod.", true),
             ("Drains block here on purpose", true),
             ("blocks evictions by design", true),
+            ("One pod, so this allows 0 voluntary evictions.", true),
+            ("With one pod this would allow zero voluntary evictions.", false),
+            ("Up to 10 voluntary evictions", false),
             ("It must not block voluntary disruptions.", false),
             ("Deliberately small: 2 would block drains.", false),
             ("This unintentionally blocks drains.", false),
