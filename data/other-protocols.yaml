@@ -21,4 +21,5 @@
 - {name: sentinel, port: 26379, source: "https://redis.io/docs/latest/operate/oss_and_stack/management/sentinel/"}
 - {name: smtp, port: 25, source: "https://www.iana.org/assignments/service-names-port-numbers"}
 - {name: ssh, port: 22, source: "https://www.iana.org/assignments/service-names-port-numbers"}
+- {name: stomp, port: 61613, source: "https://www.rabbitmq.com/docs/stomp"}
 - {name: zookeeper, port: 2181, source: "https://zookeeper.apache.org/doc/current/zookeeperAdmin.html"}

@@ -18,7 +18,12 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
             }
             (Some(number), _) => format!("ask for port {number}, the one that {title} has for its pods"),
             (None, Some(protocol)) => format!("add a port with `protocol: {protocol}` to {title}: it has none"),
-            (None, None) => format!("ask for one of the ports of {title}"),
+            (None, None) => match lost.other_protocol() {
+                Some(name) => {
+                    format!("give {title} a port for HTTP, or name another Service: `{name}` is for something else")
+                }
+                None => format!("ask for one of the ports of {title}"),
+            },
         })
         .repair(repair(&lost))
         .because(service.ports.first().map_or_else(|| service.object.title(), |port| port.place.span), "what it has");

@@ -1,4 +1,4 @@
-use crate::cluster::{Cluster, are_at_odds, is_quoted_number, unquoted};
+use crate::cluster::{Cluster, is_quoted_number, unquoted};
 use crate::finding::{Finding, Severity};
 use crate::model::ContainerPort;
 use crate::repair::Repair;
@@ -56,6 +56,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
                 .label("nobody listens there")
                 .help(format!("write `restartPolicy: Always` in `{init}`, so that it runs beside the others"))
             } else {
+                let is_unfit = matches!(candidates[..], [only] if cluster.is_for_something_else(service, name, only));
                 Finding::at(
                     place,
                     format!(
@@ -66,10 +67,11 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
                 .help(help(
                     name,
                     &candidates,
+                    is_unfit,
                     service.ports.len() == 1,
                     cluster.containers(workload).all(|one| one.ports.is_empty()),
                 ))
-                .repair(port.target.value_place().and_then(|value| repair(value, name, &candidates)))
+                .repair(port.target.value_place().filter(|_| !is_unfit).and_then(|value| repair(value, &candidates)))
             };
             let mut finding = match other.as_ref().or(candidates.first()) {
                 Some(candidate) => {
@@ -77,12 +79,12 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
                 }
                 None => finding.because(workload.object.title(), "the pods that it selects"),
             };
-            // DNS still hands out the pods' addresses; and where all is switched off, nobody asks.
+            // DNS still hands out the pods' addresses; and where all is switched off, or no metrics are collected, nobody asks.
             let is_off = || {
                 let mut pods = cluster.workloads_of_service(service);
                 pods.all(|workload| cluster.replicas_of(workload).lowest == Some(0))
             };
-            if !is_quoted_number(name) && (service.is_headless() || is_off()) {
+            if !is_quoted_number(name) && (service.is_headless() || is_off() || cluster.has_unread_metrics(service)) {
                 finding = finding.severity(Severity::Info);
             }
             if !is_quoted_number(name) && cluster.is_left_over(service, port) {
@@ -94,13 +96,13 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
     }
 }
 
-fn repair(value: Span, name: &str, candidates: &[&ContainerPort]) -> Option<Repair> {
+fn repair(value: Span, candidates: &[&ContainerPort]) -> Option<Repair> {
     let [only] = candidates else { return None };
-    let only = only.name.known().filter(|only| !are_at_odds(name, only))?;
+    let only = only.name.known()?;
     Some(Repair::risky(format!("write `targetPort: {only}`")).set(value, &[], only.as_str()))
 }
 
-fn help(name: &str, candidates: &[&ContainerPort], is_only: bool, declares_none: bool) -> String {
+fn help(name: &str, candidates: &[&ContainerPort], is_unfit: bool, is_only: bool, declares_none: bool) -> String {
     match candidates {
         [] if declares_none => {
             format!(
@@ -110,7 +112,7 @@ fn help(name: &str, candidates: &[&ContainerPort], is_only: bool, declares_none:
         [] => format!("add `name: {name}` to the container's port, or write its number here"),
         [only] => {
             let only = only.name.known().map_or("", String::as_str);
-            if are_at_odds(name, only) {
+            if is_unfit {
                 // The API server takes none without a port.
                 let removal = if is_only { "remove the Service" } else { "remove this one from the Service" };
                 return format!("give the container a port `{name}`, or {removal}: `{only}` is for something else");

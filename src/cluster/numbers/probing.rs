@@ -37,6 +37,12 @@ struct Protocol {
 static OTHER_PROTOCOLS: LazyLock<Vec<Protocol>> =
     LazyLock::new(|| data::rows(include_str!("../../../data/other-protocols.yaml")));
 
+/// Whether a port is called after a protocol that is not HTTP, and does not carry it.
+pub(in crate::cluster) fn is_other_protocol(name: &str) -> bool {
+    let name = name.strip_prefix("tcp-").unwrap_or(name);
+    OTHER_PROTOCOLS.iter().any(|row| row.port.is_some() && row.name == name)
+}
+
 /// The port that a container declares for its work, if any, and its number.
 fn work_port(container: &Container) -> Option<(&ContainerPort, i64)> {
     let is_tcp = |port: &&ContainerPort| port.protocol.known().is_none_or(|protocol| protocol == "TCP");

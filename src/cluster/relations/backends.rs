@@ -2,6 +2,7 @@
 
 use super::exposure::{declares, is_port};
 use super::ports::speaks;
+use crate::cluster::numbers::probing::is_other_protocol;
 use crate::cluster::platform::load_balancer::class_of;
 use crate::cluster::{Cluster, Distance, Of, route as a_route, service as a_service};
 use crate::model::{Backend, Object, PortRef, Route, Service, ServicePort, Spanned};
@@ -27,6 +28,14 @@ pub struct LostPort<'c> {
     pub lacks: Option<&'static str>,
     /// Whether the pods of the Service listen on the port, and on none that it leads to.
     pub is_heard: bool,
+}
+
+impl LostPort<'_> {
+    /// What the only port of the Service is called, where that is a protocol which the clients of the route do not speak.
+    pub fn other_protocol(&self) -> Option<&str> {
+        let [only] = self.service.body.ports.as_slice() else { return None };
+        only.name.known().map(String::as_str).filter(|_| !speaks_with(self.route.object, only))
+    }
 }
 
 impl Cluster<'_> {
@@ -64,7 +73,7 @@ impl Cluster<'_> {
             || ports.iter().any(|own| may_be(own, &port.value))
             || may_lead && may_take_target(route);
         let is_certain = !may_answer && targets.next().is_none() && self.is_only_service(route.object, service);
-        let only = || usable().next().filter(|_| usable().count() == 1);
+        let only = || usable().next().filter(|only| usable().count() == 1 && speaks_with(route.object, only));
         let lacks = protocol.filter(|_| usable().next().is_none());
         is_certain.then(|| {
             let is_heard = self.listen_beside(service, &port.value);
@@ -144,6 +153,12 @@ fn protocol_of(route: &Object) -> Option<&'static str> {
         "UDPRoute" => Some("UDP"),
         _ => Some("TCP"),
     }
+}
+
+/// Whether a port may understand the clients of a route, by its name.
+fn speaks_with(route: &Object, port: &ServicePort) -> bool {
+    let is_for_http = ["Ingress", "HTTPRoute", "GRPCRoute"].contains(&route.kind.value.as_str());
+    !is_for_http || !port.name.known().is_some_and(|name| is_other_protocol(name))
 }
 
 /// Whether a Service's port has a number or a name, as far as it is known.

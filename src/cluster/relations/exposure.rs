@@ -222,6 +222,17 @@ impl Cluster<'_> {
             || !service.ports.is_empty() && service.ports.iter().all(|port| self.is_scraped(service, port))
     }
 
+    /// Whether a Service only offers the metrics of what is there for something else, and nothing in sight collects them.
+    pub fn has_unread_metrics(&self, service: Of<'_, Service>) -> bool {
+        let mut annotations = service.object.metadata.annotations.entries.iter();
+        is_for_metrics(service.object.name())
+            && self.is_inside(service)
+            && !annotations.any(|label| label.key.contains("prometheus") || label.key.contains("scrape"))
+            && self.workloads_of_service(service).all(|workload| !is_for_metrics(workload.object.name()))
+            && self.monitors_of(service).next().is_none()
+            && !self.is_called(service)
+    }
+
     /// Whether a Service is there for a ServiceMonitor alone: that reads its only port, on which its pods do not say that they
     /// listen, and nobody calls it.
     fn is_for_monitor(&self, service: Of<'_, Service>) -> bool {

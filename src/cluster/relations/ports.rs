@@ -1,6 +1,6 @@
 //! Names of ports: a probe's or a hook's is looked up in its own container, a Service's in all of a pod.
 
-use super::exposure::probes;
+use super::exposure::{is_port, probes};
 use crate::cluster::platform::data::{INJECTED_PORTS, holds};
 use crate::cluster::platform::image::Image;
 use crate::cluster::{Cluster, ContainerRef, Distance, Feature, Of, WorkloadRef};
@@ -63,6 +63,13 @@ pub fn port_name_mistake(name: &str) -> Option<&'static str> {
 /// comes for one is refused or misunderstood by the other.
 pub fn are_at_odds(one: &str, other: &str) -> bool {
     matches!((purpose(one), purpose(other)), (Some(one), Some(other)) if one != other)
+}
+
+/// Whether a port is called as one that only probes ask.
+fn is_for_probes(name: &str) -> bool {
+    const WORDS: &[&str] =
+        &["health", "healthz", "healthcheck", "probe", "probes", "liveness", "livez", "readiness", "readyz"];
+    name.split('-').any(|part| WORDS.contains(&part))
 }
 
 /// What a port is for, by its name: the first word that tells, of those in one row.
@@ -202,6 +209,17 @@ impl Cluster<'_> {
         let containers = self.containers(workload).chain(self.native_sidecars(workload));
         let ports = containers.flat_map(|container| container.container.ports.iter());
         ports.filter(|port| port.name.known().is_some() && speaks(&port.protocol, protocol)).collect()
+    }
+
+    /// Whether a port of the pods is for something else than what a Service asks for by a name: by what the two are called, or
+    /// because another port of the Service leads there already.
+    pub fn is_for_something_else(&self, service: Of<'_, Service>, name: &str, port: &ContainerPort) -> bool {
+        let own = port.name.known().map_or("", String::as_str);
+        let protocol = port.protocol.known().map_or("TCP", String::as_str);
+        let leads_there = |other: &ServicePort| {
+            speaks(&other.protocol, protocol) && other.target_port().is_some_and(|target| is_port(port, &target))
+        };
+        are_at_odds(name, own) || is_for_probes(own) && !is_for_probes(name) || service.ports.iter().any(leads_there)
     }
 
     /// The port of that name that a workload's pods have for another protocol.
