@@ -334,10 +334,31 @@ impl Cluster<'_> {
     pub(in crate::cluster) fn ignores_stop_signal(&self, container: ContainerRef<'_>) -> bool {
         let process = self.process_of(container);
         let is_unheard = process.is_some_and(|process| {
-            let is_blocked = || self.blocks_stop_signal(&process) == Some(Blocked::Always);
+            let is_blocked = || {
+                let blocked = self.blocks_stop_signal(&process);
+                matches!(blocked, Some(Blocked::Always | Blocked::BetweenChores | Blocked::BetweenRuns))
+            };
             process.entry.init.is_none() && (has_no_handler(&process.entry.command) || is_blocked())
         });
         is_unheard || self.deaf_program(container).is_some()
+    }
+
+    /// Whether a container only borrows the image of another one of its pod, for a script that does some chore again and again.
+    pub(in crate::cluster) fn does_chores_beside(&self, container: ContainerRef<'_>) -> bool {
+        let program = |one: ContainerRef<'_>| one.image().map(|image| Image::parse(image).repository.to_owned());
+        let lends = |other: ContainerRef<'_>| other.index != container.index && program(other) == program(container);
+        // A script that is too long to be followed still shows how it ends.
+        let runs_long_loop = || {
+            let files = self.mounted_files(container);
+            let mut scripts = container.container.words().flatten().filter_map(|word| file_at(&files, word));
+            scripts.any(|script| {
+                let end: Vec<&str> = script.text.split_whitespace().rev().take(3).collect();
+                matches!(end[..], ["done", _, word] if is_sleep(word))
+            })
+        };
+        container.ports.is_empty()
+            && self.containers(container.workload).any(lends)
+            && (self.process_of(container).is_some_and(|process| process.does_chores()) || runs_long_loop())
     }
 
     /// Whether a container runs uWSGI with settings that are all in sight, none of which makes it end on SIGTERM.
