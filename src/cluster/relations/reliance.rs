@@ -56,11 +56,20 @@ impl Cluster<'_> {
     }
 
     /// The clearest sign that a workload of one pod is meant to have more. A way in from outside is none: who writes one
-    /// pod behind it mostly means one. Neither is a strategy for updates.
+    /// pod behind it mostly means one. Neither is a strategy for updates, nor a budget that blocks: that is told by itself,
+    /// with a second pod as one way out.
     pub fn wish_for_several(&self, subject: Subject) -> Option<Reliance> {
         let workload = self.workload(subject.object()?)?;
         let more = || if self.can_wait(workload) { None } else { self.sign_of_overlay(workload) };
-        if self.may_be_away(workload) { None } else { self.own_sign(workload).or_else(more) }
+        let blocks = |sign: &Reliance| {
+            let mut budgets = self.budgets_of(workload).filter(|budget| budget.object.title() == sign.place);
+            budgets.any(|budget| self.budget_at_minimum(budget).is_some_and(|numbers| numbers.allowed == 0))
+        };
+        if self.may_be_away(workload) {
+            None
+        } else {
+            self.own_sign(workload).filter(|sign| !blocks(sign)).or_else(more)
+        }
     }
 
     /// Whether the owner of a workload has done more for it than to ask for several pods, where so many others are beside it

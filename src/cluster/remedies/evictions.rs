@@ -96,16 +96,20 @@ impl Cluster<'_> {
         }
     }
 
+    /// How many pods to ask for in a field so that one may go, and to guard them unless a budget does.
+    pub fn several_advice(&self, workload: WorkloadRef<'_>, field: &str) -> String {
+        let is_guarded = self.budgets_of(workload).next().is_some();
+        let guard = if is_guarded { "" } else { ", and guard them with a PodDisruptionBudget" };
+        format!("set `{field}: {}` or more{guard}", self.fewest_to_lose_one(workload))
+    }
+
     /// How the only pod of a workload gets company.
     pub fn company_advice(&self, workload: WorkloadRef<'_>) -> String {
         let field = match self.replicas_of(workload).floor {
             Floor::Autoscaler(autoscaler) => autoscaler.minimum_field().1,
             _ => "replicas",
         };
-        let help = format!(
-            "set `{field}: {}` or more, and guard them with a PodDisruptionBudget",
-            self.fewest_to_lose_one(workload)
-        );
+        let help = self.several_advice(workload, field);
         match self.may_run_twice(workload).obstacle() {
             None => help,
             Some(obstacle) => format!("{}, {help}", obstacle.condition()),
