@@ -129,6 +129,8 @@ pub struct Cluster<'o> {
     namespaces: OnceLock<HashMap<String, Vec<u32>>>,
     /// The ServiceMonitors.
     monitors: OnceLock<Vec<u32>>,
+    /// The workloads with an image from `localhost`.
+    from_localhost: OnceLock<Vec<u32>>,
     /// The kustomizations.
     kustomizations: OnceLock<Vec<u32>>,
     /// What the project's owner asks for.
@@ -287,6 +289,7 @@ impl<'o> Cluster<'o> {
             above: Above::default(),
             syncs: Vec::new(),
             monitors: OnceLock::new(),
+            from_localhost: OnceLock::new(),
             kustomizations: OnceLock::new(),
             purposes,
             dump,

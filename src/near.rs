@@ -10,9 +10,26 @@ pub(crate) fn nearest<'a>(name: &str, candidates: impl Iterator<Item = &'a str>)
         .map(|(_, candidate)| candidate)
 }
 
+/// Whether two names of files differ in their endings alone, or in so few letters that it is no other word. Another number
+/// is another file.
+pub(crate) fn is_slip_of_file(one: &str, other: &str) -> bool {
+    const LETTERS_FOR_A_SLIP: usize = 6;
+    let stem =
+        |name| -> &str { [".yaml", ".yml"].iter().find_map(|ending| str::strip_suffix(name, ending)).unwrap_or(name) };
+    let (one, other) = (stem(one), stem(other));
+    one.matches(char::is_numeric).eq(other.matches(char::is_numeric))
+        && strsim::osa_distance(one, other) <= (one.len() / LETTERS_FOR_A_SLIP).min(1)
+}
+
 #[cfg(test)]
 mod tests {
-    use super::nearest;
+    use super::{is_slip_of_file, nearest};
+
+    #[test]
+    fn a_file_is_called_nearly_as_another() {
+        assert!(is_slip_of_file("releases.yaml", "release.yaml") && is_slip_of_file("db.yml", "db.yaml"));
+        assert!(!is_slip_of_file("pvc.yaml", "svc.yaml") && !is_slip_of_file("worker-1.yaml", "worker-2.yaml"));
+    }
 
     #[test]
     fn a_slip_finds_the_name_that_was_meant() {

@@ -119,10 +119,7 @@ pub(super) fn played_in(folder: &Path) -> Vec<Played> {
 pub(super) fn player_of(manifest: &Path, played: &dyn Fn(&Path) -> Arc<[Played]>) -> Option<String> {
     let top = context_of(manifest.parent()?)?;
     let location = slashes(manifest);
-    let is_it = |path: &str| {
-        let path = path.trim_start_matches("../").trim_start_matches("./");
-        location.strip_suffix(path).is_some_and(|above| above.ends_with('/'))
-    };
+    let is_it = |path: &str| may_lead_to(path, &location);
     let folders = || manifest.ancestors().skip(1).take_while(|folder| folder.starts_with(&top));
     let by_itself = || {
         let text = read(manifest)?;
@@ -132,11 +129,25 @@ pub(super) fn player_of(manifest: &Path, played: &dyn Fn(&Path) -> Arc<[Played]>
     };
     let by_others = |folder| played(folder).iter().find(|(_, path)| is_it(path)).map(|(file, _)| file.clone());
     let file = by_itself().or_else(|| folders().find_map(by_others))?;
-    let mut calls = folders().flat_map(texts).flat_map(|(_, text)| paths(&text));
-    if calls.any(|(path, _)| is_it(&path)) {
+    if applier_of(manifest).is_some() {
         return None;
     }
     Some(slashes(file.strip_prefix(&top).unwrap_or(&file)).into_owned())
+}
+
+/// A file that says to apply a manifest to a cluster.
+pub(super) fn applier_of(manifest: &Path) -> Option<String> {
+    let top = context_of(manifest.parent()?)?;
+    let location = slashes(manifest);
+    let mut all = manifest.ancestors().skip(1).take_while(|folder| folder.starts_with(&top)).flat_map(texts);
+    let (file, _) = all.find(|(_, text)| paths(text).iter().any(|(path, _)| may_lead_to(path, &location)))?;
+    Some(slashes(&file).into_owned())
+}
+
+/// Whether a path means a file, from some folder.
+fn may_lead_to(path: &str, location: &str) -> bool {
+    let path = path.trim_start_matches("../").trim_start_matches("./");
+    location.strip_suffix(path).is_some_and(|above| above.ends_with('/'))
 }
 
 /// The words behind programs that build or apply something, as far as they may be paths; and whether a kustomization is

@@ -84,7 +84,7 @@ pub(super) fn recall(question: &Question<'_>) -> BTreeMap<String, Date> {
 fn days_of<'q>(top: &Path, asked: &Asked<'q>, question: &Question<'_>) -> Option<Vec<(&'q str, Date)>> {
     let last = git::objects(top, &["HEAD"]).ok()?.into_iter().next()??;
     let last_commit = day_of(&last)?;
-    let days = if last_commit < question.ended {
+    let days = if question.has_ended(&top.file_name().unwrap_or_default().to_string_lossy(), last_commit) {
         asked.all_on(last_commit)
     } else {
         let manifests = paths(top, &asked.manifests);

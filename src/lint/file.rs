@@ -381,7 +381,7 @@ impl File {
                 } else {
                     duplicates::ReadAs::Manifest
                 };
-                self.problems.extend(duplicates::problems(tree, read_as));
+                duplicates::add(tree, read_as, &mut self.problems);
                 self.aliases.extend_from_slice(tree.aliases());
             }
             for Object { api_version, kind, metadata, .. } in &found {

@@ -3,6 +3,7 @@
 mod copies;
 pub(super) mod ended;
 mod filled;
+mod forgotten;
 mod generated;
 mod intent;
 mod live;
@@ -265,6 +266,10 @@ impl<'f> Project<'f> {
         copies::settle(&mut diagnostics, &self.files);
         if let Some((repositories, _)) = &self.repositories {
             filled::settle(&mut diagnostics, repositories, &self.files);
+        }
+        if let Some(worlds) = self.worlds {
+            let repositories = self.repositories.as_ref().map(|(repositories, _)| *repositories);
+            forgotten::settle(&mut diagnostics, worlds, repositories, &self.files);
         }
         ended::settle(&mut diagnostics, self.history, &self.files, &self.sources, self.worlds, &groups);
         silence::reclassify(&mut diagnostics, &groups);

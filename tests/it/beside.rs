@@ -271,6 +271,62 @@ fn what_podman_runs_is_no_error() {
     assert_eq!(severity("podman kube play tide.yaml, or kubectl apply -f tide.yaml\n"), "error");
 }
 
+/// What a rule says first about a project, as JSON.
+fn first_finding(rule: &str, files: &[(&str, &str)]) -> serde_json::Value {
+    let (_, out, _) = run(&project(files), &["--output-format", "json", "--select", rule]);
+    serde_json::from_str::<serde_json::Value>(&out).unwrap()["diagnostics"][0].take()
+}
+
+const BLOCKING: &str = "apiVersion: policy/v1\nkind: PodDisruptionBudget\nmetadata: {name: tide}\n\
+                        spec: {maxUnavailable: 0, selector: {matchLabels: {app: tide}}}\n";
+
+#[test]
+fn a_missing_file_may_be_called_nearly_as_one_beside_it() {
+    let help = |recipe: &str| {
+        let files = [("k8s/kustomization.yaml", recipe), ("k8s/services.yaml", SERVICE), ("k8s/own.yaml", BLOCKING)];
+        first_finding("kustomization-refused", &files)["help"].as_str().unwrap().to_owned()
+    };
+    assert!(help("resources: [own.yaml, service.yaml]\n").starts_with("write `services.yaml`"));
+    assert!(help("resources: [service.yaml, services.yaml]\n").starts_with("correct the path"));
+}
+
+#[test]
+fn what_flux_does_not_see_counts_for_whoever_applies_it_by_hand() {
+    let order = "apiVersion: kustomize.toolkit.fluxcd.io/v1\nkind: Kustomization\nmetadata: {name: tide}\n\
+                 spec: {path: ./apps/tide, sourceRef: {kind: GitRepository, name: flux-system}}\n";
+    for (guide, severity) in [("Push it.\n", "info"), ("kubectl apply -f apps/tide/budget.yaml\n", "error")] {
+        let files = [
+            ("clusters/eu/tide.yaml", order),
+            ("apps/tide/kustomization.yaml", "resources: [service.yaml]\n"),
+            ("apps/tide/service.yaml", SERVICE),
+            ("apps/tide/budget.yaml", BLOCKING),
+            ("README.md", guide),
+        ];
+        assert_eq!(first_finding("pdb-blocks-eviction", &files)["severity"], severity, "{guide}");
+    }
+}
+
+#[test]
+fn a_folder_called_legacy_counts_where_a_script_may_mean_it() {
+    for (folder, path, severity) in [
+        ("apps/legacy", "apps/tide", "info"),
+        ("apps/legacy", "apps/legacy", "error"),
+        ("apps/legacy", "apps/$APP", "error"),
+        ("apps/legacy/eu", "apps/$APP", "info"),
+        ("apps/legacy/eu", "apps/$APP/eu", "error"),
+    ] {
+        let script = format!("kubectl apply -k apps/tide\nkubectl apply -k {path}\n");
+        let files = [
+            ("apps/tide/kustomization.yaml", "resources: [service.yaml]\n"),
+            ("apps/tide/service.yaml", SERVICE),
+            (&format!("{folder}/kustomization.yaml"), "resources: [budget.yaml]\n"),
+            (&format!("{folder}/budget.yaml"), BLOCKING),
+            ("deploy.sh", &script),
+        ];
+        assert_eq!(first_finding("pdb-blocks-eviction", &files)["severity"], severity, "{folder} by {path}");
+    }
+}
+
 #[test]
 fn a_web_server_that_the_image_is_built_upon_answers_at_once() {
     let own = "          image: example/tide:3f2c1ab";

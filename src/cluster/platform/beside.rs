@@ -29,6 +29,7 @@ pub struct Repositories {
     read: Box<Read>,
     filler: Box<Teller>,
     player: Box<Teller>,
+    applier: Box<Teller>,
     listens: Box<Listens>,
 }
 
@@ -46,6 +47,7 @@ impl Repositories {
             read: Box::new(read),
             filler: Box::new(|_| None),
             player: Box::new(|_| None),
+            applier: Box::new(|_| None),
             listens: Box::new(|_, _| None),
         }
     }
@@ -68,7 +70,18 @@ impl Repositories {
         Self { player: Box::new(player), ..self }
     }
 
-    /// The path of that file in the repository.
+    /// Takes who finds a document, a script or a pipeline that says to apply the manifest at a location.
+    #[must_use]
+    pub fn with_appliers(self, applier: impl Fn(&str) -> Option<String> + Send + Sync + 'static) -> Self {
+        Self { applier: Box::new(applier), ..self }
+    }
+
+    /// The location of a file that says to apply a manifest.
+    pub(crate) fn applier_of(&self, location: &str) -> Option<String> {
+        (self.applier)(location)
+    }
+
+    /// The path of the file that says that Podman runs a manifest, in the repository.
     pub(crate) fn player_of(&self, location: &str) -> Option<String> {
         (self.player)(location)
     }

@@ -52,13 +52,16 @@ impl<'a> Image<'a> {
 
     /// Whether it comes from the machine of whoever applies the manifests: no registry has `shop:latest`.
     pub(in crate::cluster) fn is_local(&self) -> bool {
-        let registry = self.repository.split('/').next().unwrap_or("");
+        let is_in_no_registry = || !self.repository.contains('/') && !data::holds(&data::OFFICIAL, self.repository);
+        self.tag == Some("local") || self.tag == Some("latest") && is_in_no_registry() || self.is_from_localhost()
+    }
+
+    /// Whether its registry runs on that machine.
+    pub(in crate::cluster) fn is_from_localhost(&self) -> bool {
+        let Some((registry, _)) = self.repository.split_once('/') else { return false };
         let host = registry.split(':').next().unwrap_or("");
         let local = ["localhost", "127.0.0.1", "kind-registry", "host.docker.internal", "host.minikube.internal"];
-        let is_in_no_registry = || !self.repository.contains('/') && !data::holds(&data::OFFICIAL, self.repository);
-        self.tag == Some("local")
-            || self.tag == Some("latest") && is_in_no_registry()
-            || self.repository.contains('/') && (local.contains(&host) || host.ends_with(".localhost"))
+        local.contains(&host) || host.ends_with(".localhost")
     }
 
     /// Whether it is whatever was built last, and none of those that Docker Hub looks after.

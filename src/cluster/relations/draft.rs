@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use super::demand::Tellers;
 use super::purpose::{Purpose, Purposes};
 use crate::cluster::platform::image::Image;
-use crate::cluster::{Cluster, ContainerRef};
+use crate::cluster::{Cluster, ContainerRef, Distance};
 use crate::finding::Finding;
 use crate::model::{Body, Container, Object, Route};
 
@@ -96,6 +96,35 @@ impl Cluster<'_> {
         let mut workloads = self.workload(id).into_iter().chain(guarded).peekable();
         workloads.peek().is_some()
             && workloads.all(|workload| self.containers(workload).any(|container| self.has_image_to_fill_in(container)))
+    }
+
+    /// Whether a finding is about a budget in a cluster on the machine of whoever applies it: the images of its pods are in no
+    /// registry that others reach, or some of its namespace, in its folder, come from `localhost`.
+    pub fn is_about_local_budget(&self, finding: &Finding) -> bool {
+        let Some(budget) = finding.subject.object().and_then(|id| self.budget_of(id)) else { return false };
+        if self.is_of_production(budget.object) || self.live_object_at(finding.span).is_some() {
+            return false;
+        }
+        let is_from_localhost = |container: ContainerRef<'_>| {
+            container.image().is_some_and(|image| Image::parse(image).is_from_localhost())
+        };
+        // In what is used, a pipeline often puts another name in the place of `shop:latest`.
+        let is_trial = self.purpose_of(budget.object) != Purpose::Use;
+        let is_local = |container: ContainerRef<'_>| {
+            container.pull_policy.known().is_some_and(|policy| policy == "Never")
+                || is_from_localhost(container)
+                || is_trial && container.image().is_some_and(|image| Image::parse(image).is_local())
+        };
+        let mut guarded = self.workloads_of_budget(budget).peekable();
+        let from_localhost = self.from_localhost.get_or_init(|| {
+            let all = self.all_workloads().filter(|workload| self.containers(*workload).any(is_from_localhost));
+            all.map(|workload| workload.id).collect()
+        });
+        let is_beside = |object: &Object| {
+            object.namespace() == budget.object.namespace() && self.distance(object, budget.object) <= Distance::Folder
+        };
+        guarded.peek().is_some() && guarded.all(|workload| self.containers(workload).any(is_local))
+            || from_localhost.iter().filter_map(|&id| self.object(id)).any(is_beside)
     }
 }
 

@@ -1,11 +1,13 @@
 //! Keys that are written twice.
 
+use std::collections::BTreeSet;
 use std::ops::Range;
 
 use super::line_of;
 use crate::lint::File;
 use crate::model::{Problem, ProblemKind, group_of};
-use crate::source::SourceId;
+use crate::source::{SourceId, Span, to_u32};
+use crate::words::count;
 use crate::yaml::{self, Duplicate, Entry, Node, Tree, Value};
 
 /// What a document is read as, which decides which of two values counts.
@@ -35,7 +37,11 @@ pub(in crate::lint) fn problems(tree: &Tree<'_>, read_as: ReadAs) -> Vec<Problem
     let (text, duplicates) = (tree.text(), tree.duplicates());
     let mut effort = EFFORT;
     let begins = second_object(text, duplicates).map(|duplicate| duplicate.key.as_str());
+    let mut slips = BTreeSet::new();
     let mut problem = |duplicate: &Duplicate| {
+        if let Some(slip) = indented_too_far(text, duplicate) {
+            return slips.insert(slip.span).then_some(slip);
+        }
         if let Some(key) = begins.filter(|_| is_at_margin(text, duplicate)) {
             return (duplicate.key == key).then(|| missing_separator(duplicate, read_as));
         }
@@ -55,6 +61,76 @@ pub(in crate::lint) fn problems(tree: &Tree<'_>, read_as: ReadAs) -> Vec<Problem
         Some(Problem { help, ..problem })
     };
     duplicates.iter().filter(|duplicate| !is_blackened(&duplicate.key)).filter_map(&mut problem).collect()
+}
+
+/// Adds what is written twice in a document to its other problems. A key that is indented too far is no field where it is,
+/// which need not be said as well.
+pub(super) fn add(tree: &Tree<'_>, read_as: ReadAs, all: &mut Vec<Problem>) {
+    let found = problems(tree, read_as);
+    let slips: BTreeSet<Span> = found.iter().filter(|problem| is_slip(problem)).map(|slip| slip.span).collect();
+    if !slips.is_empty() {
+        all.retain(|other| !slips.contains(&other.span));
+    }
+    all.extend(found);
+}
+
+/// Fields that stand beside one another, and have the same keys in them.
+const ALIKE: &[&[&str]] = &[
+    &["livenessProbe", "readinessProbe", "startupProbe"],
+    &["limits", "requests"],
+    &["postStart", "preStop"],
+    &["annotations", "labels"],
+    &["podAffinity", "podAntiAffinity", "nodeAffinity"],
+];
+
+const TOO_FAR: &str = "is indented too far";
+
+/// Whether a problem is about a key that is indented too far. Its related place is the first key that is repeated by that.
+pub(in crate::lint) fn is_slip(problem: &Problem) -> bool {
+    problem.kind == ProblemKind::DuplicateKey && problem.message.contains(TOO_FAR)
+}
+
+/// The one mistake for which keys are written twice, where the key that the second ones belong to stands in line with them.
+fn indented_too_far(text: &str, duplicate: &Duplicate) -> Option<Problem> {
+    /// None of these fields is longer.
+    const LINES: usize = 64;
+    /// Nor is what stands in front of a key.
+    const COLUMNS: usize = 200;
+    let before = text.get(..duplicate.second.start as usize)?;
+    let column = before.bytes().rev().take(COLUMNS).take_while(|byte| *byte == b' ').count();
+    let above = before.get(..before.len() - column)?.strip_suffix('\n')?;
+    let mut end = above.len();
+    let lines = above.rsplit('\n').take(LINES).filter_map(|line| {
+        let start = end - line.len();
+        end = start.saturating_sub(1);
+        let written = line.split(" #").next().unwrap_or(line).trim();
+        let depth = yaml::indentation(line);
+        (!written.is_empty() && !written.starts_with('#')).then_some((start + depth, depth, written))
+    });
+    let (mut empty, mut below) = (None, column);
+    for (start, depth, written) in lines {
+        let key = written.strip_suffix(':');
+        if depth < column {
+            let ((start, inner), outer): ((usize, &str), &str) = empty.zip(key)?;
+            let are_alike = inner != outer && ALIKE.iter().any(|all| all.contains(&inner) && all.contains(&outer));
+            return are_alike.then(|| Problem {
+                kind: ProblemKind::DuplicateKey,
+                span: Span::new(duplicate.second.source, to_u32(start), to_u32(start + inner.len())),
+                message: format!("`{inner}` {TOO_FAR}: it is empty, and its fields are written twice in `{outer}`"),
+                help: Some(format!(
+                    "move this line {} to the left, in line with `{outer}`",
+                    count(column - depth, "column")
+                )),
+                related: Some((duplicate.second, format!("this is in `{outer}`"))),
+                repair: None,
+            });
+        }
+        if depth == column && below == column && start > duplicate.first.start as usize {
+            empty = empty.or(key.map(|key| (start, key)));
+        }
+        below = depth;
+    }
+    None
 }
 
 /// Whether somebody has put one word in place of several: no label begins with a domain in capitals, as `REDACTED/team`.

@@ -37,6 +37,9 @@ pub type History<'l> = &'l (dyn Fn(&Question<'_>) -> BTreeMap<String, Date> + Sy
 /// So many years without a change end a project. A cluster that it runs on sees nine versions of Kubernetes in that time.
 const YEARS: u16 = 3;
 
+/// How the name of a project begins or ends that its owner has given up.
+const PAST: &[&str] = &["archive", "archived", "deprecated", "legacy", "old"];
+
 /// On how many days manifests change that nobody puts to use. To let something run takes more: it has to be mended a few
 /// times, and each release names a new image.
 const DRAFTED: usize = 3;
@@ -51,6 +54,15 @@ const TRIED: u64 = 42;
 const NEW: u64 = 60;
 
 impl Question<'_> {
+    /// Whether a project of a name has ended, in which nothing has changed since a day. One that is called an archive may as
+    /// well make some, so it takes a year there.
+    pub fn has_ended(&self, project: &str, since: Date) -> bool {
+        let mut words = project.split(['-', '_', '.']);
+        let is_past =
+            |word: Option<&str>| word.is_some_and(|word| PAST.iter().any(|past| word.eq_ignore_ascii_case(past)));
+        since < self.ended || since < self.left && (is_past(words.next()) || is_past(words.next_back()))
+    }
+
     /// The answer for a project, by the days on which its manifests changed, and that of its last commit. Without an answer
     /// for some of these days there is none for more.
     pub fn answer(&self, days: &BTreeSet<Date>, last_commit: Date) -> Option<Date> {
@@ -113,7 +125,9 @@ pub(super) fn settle(
     let known = history(&question);
     for diagnostic in &mut asked {
         let Some(since) = known.get(location(diagnostic)) else { continue };
-        let has_ended = *since < question.ended;
+        let source = sources.get(diagnostic.finding.span.source);
+        let top = source.and_then(|source| source.location().get(..source.project)).unwrap_or("");
+        let has_ended = question.has_ended(top.trim_end_matches('/').rsplit('/').next().unwrap_or(""), *since);
         let is_told = || worlds.is_some_and(|worlds| worlds.is_told_to_build(diagnostic.finding.span.source));
         if !has_ended && diagnostic.rule.group == rule::Group::Input && is_told() {
             continue;
@@ -124,5 +138,32 @@ pub(super) fn settle(
         diagnostic.severity = Severity::Info;
         diagnostic.finding.message.push_str(&format!("; no manifest here has changed since {month}{why}"));
         diagnostic.unchanged_since = Some(month.to_owned());
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn what_is_called_an_archive_ends_after_a_year() {
+        let day = |text: &str| text.parse::<Date>().unwrap();
+        let question = Question {
+            files: BTreeMap::new(),
+            appliers: &|_| Vec::new(),
+            manifests: Vec::new(),
+            ended: day("2023-06-01"),
+            left: day("2025-06-01"),
+            settled: day("2026-04-01"),
+        };
+        for (project, since, has_ended) in [
+            ("shop-archive", "2025-01-01", true),
+            ("Old_Shop", "2025-01-01", true),
+            ("shop-archive", "2026-01-01", false),
+            ("mail-archive-search", "2025-01-01", false),
+            ("shop", "2023-01-01", true),
+        ] {
+            assert_eq!(question.has_ended(project, day(since)), has_ended, "{project}");
+        }
     }
 }

@@ -19,6 +19,7 @@ pub(in crate::lint) fn weigh(cluster: &Cluster, rule: &Rule, finding: &mut Findi
     let is_of_lesson =
         is_of_operation && purpose == Purpose::Lesson || COSTS_DATA == rule.id && purpose == Purpose::Trial;
     let is_of_draft = is_of_operation && !LOSING.contains(&rule.id) && cluster.is_about_draft(finding);
+    let is_local = rule.id == BLOCKS_DRAINS && cluster.is_about_local_budget(finding);
     let sign = sign(cluster, rule, finding);
     let is_missed = || if rule.id == SEVERAL { sign.is_some() } else { cluster.is_missed(finding) };
     let is_told = || sign.is_none() && told(cluster, finding, elsewhere).is_some();
@@ -32,7 +33,7 @@ pub(in crate::lint) fn weigh(cluster: &Cluster, rule: &Rule, finding: &mut Findi
         _ => false,
     };
     let is_usual = PRECAUTIONS.contains(&rule.id) && !is_forgotten && !cluster.stands_out(finding.subject);
-    if is_of_test || is_of_draft || is_usual || !matters {
+    if is_of_test || is_of_draft || is_local || is_usual || !matters {
         finding.severity = Some(Severity::Info);
         return;
     }
@@ -85,6 +86,9 @@ fn told(cluster: &Cluster, finding: &Finding, elsewhere: Elsewhere<'_>) -> Optio
 
 /// The rule that asks for more than one pod, where its owner has written one.
 const SEVERAL: &str = "single-replica";
+
+/// The rule about what only a drain shows: nobody drains a cluster on their own machine.
+const BLOCKS_DRAINS: &str = "pdb-blocks-eviction";
 
 /// Rules about what nearly every workload lacks, and most owners do without.
 const PRECAUTIONS: &[&str] = &["missing-prestop-delay", "missing-pdb", "single-replica"];

@@ -14,12 +14,13 @@ use super::world::World;
 use super::{Fate, Worlds, is_below, is_written_twice, orders};
 use crate::cluster::is_kustomization;
 use crate::compose::Rendering;
-use crate::compose::kustomize::{FINDS_NO, FINDS_NOTHING, NO_KUSTOMIZATION, NamedAs};
+use crate::compose::kustomize::{FINDS_NO, FINDS_NOTHING, NO_KUSTOMIZATION, NamedAs, join};
 use crate::compose::roots;
 use crate::finding::Label;
 use crate::lint::File;
 use crate::lint::file::duplicates;
 use crate::model::{Object, Problem, ProblemKind};
+use crate::near::is_slip_of_file;
 use crate::source::{SourceId, Span, to_u32};
 
 impl Worlds {
@@ -62,6 +63,8 @@ impl Worlds {
             (later.span, later.kind) == (first.span, first.kind) && opening(&later.message) == opening(&first.message)
         });
         sum_up_missing(&mut self.problems);
+        name_near_files(&mut self.problems, &files);
+        point_at_slips(&mut self.problems, &files);
         self.open.sort_by_key(|open| open.place);
         self.open.dedup();
         let managed = self.managed(kustomizations);
@@ -152,6 +155,8 @@ impl Worlds {
                 neglected.told.extend(inputs);
             }
         }
+        let folders = self.all.iter().filter_map(|world| world.folder.as_ref());
+        neglected.passed_over.extend(folders.filter(|folder| orders_of.is_unnamed_legacy(folder, calls)).cloned());
         let left_over = if orders_of.orders.is_empty() { BTreeSet::new() } else { orders_of.left_over() };
         neglected.left_over = left_over.into_iter().map(str::to_owned).collect();
         // Who does not say which folders are meant may mean any.
@@ -190,6 +195,15 @@ impl Worlds {
             }
         }
         managed
+    }
+
+    /// Whether a file is forgotten in a kustomization that Flux applies.
+    pub(in crate::lint) fn is_kept_from_flux(&self, id: SourceId) -> bool {
+        let Some(label) = self.forgotten.get(&id) else { return false };
+        let mut users = self.all.iter().filter(|world| world.rendering.inputs.contains(&label.span.source));
+        users.any(|world| {
+            self.is_by_flux(world) || world.folder.as_deref().is_some_and(|folder| self.is_written_for_flux(folder))
+        })
     }
 
     /// Whether kustomizations take a file for a patch, and for nothing else.
@@ -260,6 +274,41 @@ fn sum_up_missing(problems: &mut Vec<Problem>) {
         problem.message.push_str(&format!(", and {others} others that are named here {what}"));
         others > 0
     });
+}
+
+/// Says of a path that leads nowhere which file beside it was probably meant: one that the kustomization does not name.
+fn name_near_files<'f>(problems: &mut [Problem], files: &(impl Iterator<Item = &'f File> + Clone)) {
+    for problem in problems {
+        let path =
+            problem.message.strip_prefix(FINDS_NOTHING).and_then(|rest| rest.strip_prefix(" `")?.strip_suffix('`'));
+        let Some(path) = path.filter(|_| problem.help.as_deref().is_some_and(|help| help.starts_with("correct")))
+        else {
+            continue;
+        };
+        let Some(recipe) = files.clone().find(|file| file.id == problem.span.source) else { continue };
+        let Some(missing) = join(folder_of(recipe.source.location()), path) else { continue };
+        let name = path.rsplit('/').next().unwrap_or(path);
+        let locations = files.clone().map(|file| file.source.location());
+        let beside = locations.filter(|other| folder_of(other) == folder_of(&missing) && !is_kustomization(other));
+        let is_named = |other: &str| recipe.whole_text().is_none_or(|text| text.contains(other));
+        let mut near = beside.filter_map(|other| other.rsplit('/').next());
+        if let Some(near) = near.find(|other| is_slip_of_file(name, other) && !is_named(other)) {
+            let folder = path.strip_suffix(name).unwrap_or("");
+            problem.help = Some(format!("write `{folder}{near}`, if that is the file that is meant"));
+        }
+    }
+}
+
+/// Puts the refusal of a key that is written twice at the key whose indentation is the cause, where that is told already.
+fn point_at_slips<'f>(problems: &mut [Problem], files: &(impl Iterator<Item = &'f File> + Clone)) {
+    for problem in problems.iter_mut().filter(|problem| problem.message.ends_with("is written twice")) {
+        let Some((first, _)) = problem.related else { continue };
+        let written = files.clone().filter(|file| file.id == problem.span.source).flat_map(|file| &file.problems);
+        let mut slips = written.filter(|other| duplicates::is_slip(other));
+        if let Some(slip) = slips.find(|slip| first < slip.span && slip.span < problem.span) {
+            *problem = Problem { kind: problem.kind, ..slip.clone() };
+        }
+    }
 }
 
 #[cfg(test)]

@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use super::around::{Call, Calls};
 use super::is_below;
 use super::orders::is_of_examples;
 use super::paths::folder_of;
@@ -12,6 +13,9 @@ use crate::lint::File;
 
 /// How many folders beside one have to be applied before it is left over rather than new.
 const SEVERAL: usize = 3;
+
+/// What is kept from earlier times.
+const LEGACY: &str = "legacy";
 
 /// What a project says about who applies its folders.
 pub(super) struct Told<'w> {
@@ -109,6 +113,26 @@ impl<'w> Told<'w> {
     fn top_of(&self, folder: &str) -> &str {
         let above = self.tops.iter().filter(|top| is_below(folder, top) || folder == **top);
         above.max_by_key(|top| top.len()).copied().unwrap_or("")
+    }
+
+    /// Whether a folder is called `legacy`, or is in one, and nothing names it where others are named. By its name alone it may
+    /// as well be an application that runs.
+    pub(super) fn is_unnamed_legacy(&self, folder: &str, calls: Calls<'_>) -> bool {
+        let mut above = up_from(folder).take_while(|above| !self.tops.contains(above));
+        let Some(legacy) = above.find(|above| name_of(above) == LEGACY) else { return false };
+        if self.is_applied(folder) || self.leads_to_orders(folder) {
+            return false;
+        }
+        // A placeholder stands for one name: `apps/$APP` may be `apps/legacy`, and is nothing further below.
+        let around = format!("{}/", name_of(folder_of(legacy)));
+        let may_mean = |call: &Call| {
+            let rest = call.path.split_once(&around).map_or("", |(_, rest)| rest.trim_end_matches('/'));
+            call.path.split('/').any(|name| name == LEGACY)
+                || call.is_there && call.file.starts_with(legacy)
+                || rest.starts_with(['$', '{', '<', '%', '@', '*']) && (folder == legacy || rest.contains('/'))
+        };
+        let calls = calls(folder);
+        (!self.delivered.is_empty() || calls.iter().any(|call| call.is_there)) && !calls.iter().any(may_mean)
     }
 
     /// Whether a folder shows how to write something, or is filled in for others.
