@@ -17,6 +17,15 @@ pub(crate) fn count(number: impl Copy + Display + PartialEq + From<u8>, noun: &s
     if number == 1.into() { format!("1 {noun}") } else { format!("{number} {noun}s") }
 }
 
+/// `both pods`, `all 3 pods`
+pub(crate) fn all_pods(number: impl Copy + Display + PartialEq + From<u8>) -> String {
+    match number {
+        _ if number == 1.into() => "the only pod".to_owned(),
+        _ if number == 2.into() => "both pods".to_owned(),
+        _ => format!("all {number} pods"),
+    }
+}
+
 /// `10 s`, `2.5 s`; of what never ends, `an endless time`
 pub(crate) fn seconds(duration: Duration) -> String {
     if duration == Duration::MAX { "an endless time".to_owned() } else { format!("{} s", duration.as_secs_f64()) }

@@ -121,8 +121,15 @@ fn built(coverage: &Coverage) -> String {
     let places = |open: &[&Needed]| open.iter().map(|open| &open.path).collect::<BTreeSet<_>>().len();
     let needs: BTreeSet<_> = short.iter().map(|open| open.needs.as_str()).collect();
     let needs: Vec<_> = needs.into_iter().collect();
+    // Right behind the kustomizations that were built, it is clear what is counted.
+    let is_clear = coverage.built > 0 && coverage.charts == 0;
+    let are_kustomizations = short.iter().all(|open| is_kustomization(&open.path));
+    let incomplete = match places(&short) {
+        number if !is_clear && are_kustomizations => count(number, "kustomization"),
+        number => number.to_string(),
+    };
     let without = [
-        (!short.is_empty()).then(|| format!("{} incomplete without {}", places(&short), needs.join(", "))),
+        (!short.is_empty()).then(|| format!("{incomplete} incomplete without {}", needs.join(" and "))),
         (!long.is_empty()).then(|| format!("{} incomplete", count(places(&long), "chart"))),
     ];
     let without = without.into_iter().flatten().collect::<Vec<_>>().join("; ");
@@ -130,7 +137,8 @@ fn built(coverage: &Coverage) -> String {
         said = if said.is_empty() { without } else { format!("{said} ({without})") };
     }
     if coverage.left_out > 0 {
-        said += &format!(", {} left out by them", count(coverage.left_out, "file"));
+        let by = if is_clear { "them" } else { "kustomizations" };
+        said += &format!(", {} left out by {by}", count(coverage.left_out, "file"));
     }
     said
 }

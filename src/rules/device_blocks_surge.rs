@@ -13,7 +13,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
                 Finding::at(
                     workload.replicas.place().unwrap_or_else(|| workload.head()),
                     format!(
-                        "an update of {} never ends unless a node has a `{name}` to spare: the new pod waits for one, and the old pod keeps its own until then",
+                        "an update of {} never ends unless a node has a spare `{name}`: the new pod waits for one, and the old pod keeps its own until then",
                         workload.title()
                     ),
                 )

@@ -1,6 +1,6 @@
 use crate::cluster::{Cluster, Need};
 use crate::finding::{Finding, Severity};
-use crate::words::count;
+use crate::words::all_pods;
 
 pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
     for workload in cluster.workloads() {
@@ -11,8 +11,8 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         for obstacle in cluster.obstacles(workload).into_iter().filter(|obstacle| matches!(obstacle.need, Need::Lead)) {
             let title = workload.title();
             let finding = if numbers.replicas > 1 {
-                let pods = count(numbers.replicas, "pod");
-                Finding::at(obstacle.place, format!("all {pods} of {title} act at once, each against the others"))
+                let pods = all_pods(numbers.replicas);
+                Finding::at(obstacle.place, format!("{pods} of {title} act at once, each against the others"))
                     .severity(Severity::Warning)
             } else {
                 let message = format!(

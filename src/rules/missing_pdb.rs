@@ -1,6 +1,6 @@
 use crate::cluster::{Cluster, Floor, WorkloadRef};
 use crate::finding::Finding;
-use crate::words::count;
+use crate::words::{all_pods, count};
 
 pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
     for workload in cluster.workloads().filter(WorkloadRef::is_replicated) {
@@ -18,14 +18,17 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         }
         let (help, repair) = cluster.guard(workload);
         let takes = match cluster.only_node_of(workload) {
-            Some((node, pods)) => format!("draining `{node}` takes all {} at once", count(pods, "pod")),
-            None => format!("draining several nodes may take all {} at once", count(lowest, "pod")),
+            Some((node, pods)) => format!("draining `{node}` takes {} at once", all_pods(pods)),
+            None => format!("draining several nodes may take {} at once", all_pods(lowest)),
         };
         let mut finding = Finding::at(
             workload.replicas.place().unwrap_or_else(|| workload.head()),
             format!("no PodDisruptionBudget guards {}: {takes}", workload.title()),
         )
-        .label(format!("{} that may be evicted together", count(lowest, "pod")))
+        .label(match workload.replicas.known() {
+            Some(written) if *written != lowest => "its pods may be evicted together".to_owned(),
+            _ => format!("{} that may be evicted together", count(lowest, "pod")),
+        })
         .help(help)
         .repair(repair)
         .about(workload.subject());

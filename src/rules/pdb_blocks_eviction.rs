@@ -47,17 +47,21 @@ fn report(
     amount: &Spanned<Amount>,
     numbers: Option<&BudgetNumbers<'_>>,
 ) -> Finding {
-    let of = numbers.map_or_else(String::new, |numbers| format!(" of {}", count(numbers.expected, "pod")));
+    // None of any number is none.
+    let counted = numbers.filter(|_| field == "minAvailable" || !budget.blocks_always());
+    let of = counted.map_or_else(String::new, |numbers| format!(" of {}", count(numbers.expected, "pod")));
     let rounded = match (numbers, &amount.value) {
         (Some(numbers), Amount::Percent(_)) if field == "minAvailable" => {
             format!(" (rounded up to {})", numbers.desired)
         }
         _ => String::new(),
     };
+    let is_too_many = numbers.is_some_and(|numbers| numbers.desired > numbers.expected);
+    let comes_to = if is_too_many { "is more than there are" } else { "leaves none to spare" };
     let finding = Finding::at(
         amount.place(),
         format!(
-            "{} allows no eviction: `{field}: {}`{of}{rounded} leaves none to spare, so {} never ends",
+            "{} allows no eviction: `{field}: {}`{of}{rounded} {comes_to}, so {} never ends",
             budget.title(),
             amount.value,
             drain_of(&cluster.nodes_of(cluster.workloads_of_budget(budget)), "their node"),

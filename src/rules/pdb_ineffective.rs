@@ -2,7 +2,7 @@ use crate::cluster::{BudgetNumbers, Cluster, Floor, Limit};
 use crate::finding::{Finding, Severity};
 use crate::model::Amount;
 use crate::repair::Repair;
-use crate::words::{count, list};
+use crate::words::{all_pods, count, list};
 
 pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
     for budget in cluster.budgets() {
@@ -22,10 +22,10 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
             let mut finding = Finding::at(
                 amount.place(),
                 format!(
-                    "{} guards nothing: `{field}: {}` lets all {} of {} be evicted at once",
+                    "{} guards nothing: `{field}: {}` lets {} of {} be evicted at once",
                     budget.title(),
                     amount.value,
-                    count(loose.expected, "pod"),
+                    all_pods(loose.expected),
                     list(&titles)
                 ),
             )
@@ -59,10 +59,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
                     ),
                 )
                 .label(format!("met by the sum of {} pods", numbers.expected))
-                .because(
-                    spared.workload.object.title(),
-                    format!("all {} may be evicted at once", count(spared.pods, "pod")),
-                )
+                .because(spared.workload.object.title(), format!("{} may be evicted at once", all_pods(spared.pods)))
                 .help("give each workload a budget of its own")
                 .severity(Severity::Info)
                 .about(budget.subject()),

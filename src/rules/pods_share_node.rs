@@ -1,6 +1,6 @@
 use crate::cluster::Cluster;
 use crate::finding::Finding;
-use crate::words::{count, kubectl, resource};
+use crate::words::{all_pods, kubectl, resource};
 
 pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
     for (workload, exposure) in cluster.exposed_workloads() {
@@ -13,8 +13,8 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
             Finding::at(
                 workload.object.title(),
                 format!(
-                    "all {} of {} run on `{node}`: when that is lost, nothing answers {}",
-                    count(pods, "pod"),
+                    "{} of {} run on `{node}`: when that is lost, nothing answers {}",
+                    all_pods(pods),
                     workload.title(),
                     exposure.service.title()
                 ),

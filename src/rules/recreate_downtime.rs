@@ -2,7 +2,7 @@ use crate::cluster::{Cluster, Need, StrategyKind, WorkloadRef, set_here};
 use crate::finding::Finding;
 use crate::model::{Spanned, WorkloadKind};
 use crate::repair::Repair;
-use crate::words::count;
+use crate::words::all_pods;
 
 pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
     for workload in cluster.workloads() {
@@ -19,7 +19,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
             format!(
                 "every update of {} stops {} before a new one starts",
                 workload.title(),
-                if pods == 1 { "its pod".to_owned() } else { format!("all {}", count(pods, "pod")) }
+                if pods == 1 { "its only pod".to_owned() } else { all_pods(pods) }
             ),
         )
         .label("nothing answers in between")

@@ -3,23 +3,23 @@ use crate::finding::{Finding, Severity};
 use crate::model::{Amount, Field};
 use crate::repair::Repair;
 use crate::source::Span;
-use crate::words::count;
+use crate::words::{all_pods, count};
 
 pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
     for workload in cluster.workloads().filter(|workload| !cluster.only_waits(*workload)) {
         if workload.is_per_node() {
             out.extend(all_nodes(cluster, workload));
         } else if !workload.is_stateful() {
-            out.extend(all_pods(cluster, workload));
+            out.extend(drops_all(cluster, workload));
         }
     }
 }
 
-fn all_pods(cluster: &Cluster, workload: WorkloadRef<'_>) -> Option<Finding> {
+fn drops_all(cluster: &Cluster, workload: WorkloadRef<'_>) -> Option<Finding> {
     let numbers = cluster.rollouts_of(workload).find(|numbers| numbers.unavailable >= numbers.replicas)?;
     let (place, cause) = cause(workload, &numbers);
     let severity = cluster.gap_severity(workload, numbers.replicas)?;
-    let all = if numbers.replicas == 1 { "the only pod".to_owned() } else { format!("all {} pods", numbers.replicas) };
+    let all = all_pods(numbers.replicas);
     let mut finding = Finding::at(
         place,
         format!("a rolling update of {} may remove {all} before a new one is ready: {cause}", workload.title()),

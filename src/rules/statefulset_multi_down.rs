@@ -1,13 +1,13 @@
 use crate::cluster::{Cluster, Feature};
 use crate::finding::{Finding, Severity};
 use crate::repair::Repair;
-use crate::words::count;
+use crate::words::{all_pods, count};
 
 pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
     for workload in cluster.workloads() {
         let Some(several) = cluster.several_down(workload) else { continue };
         let of = if several.down >= several.pods {
-            format!("all {}", count(several.pods, "pod"))
+            all_pods(several.pods)
         } else {
             format!("{} of {}", several.down, count(several.pods, "pod"))
         };

@@ -42,6 +42,11 @@ impl SyntaxError {
 
 pub(super) fn unknown_alias(span: Span, name: &str) -> SyntaxError {
     let anchor = name.trim_start_matches('*');
+    // Nobody calls an anchor so: it is bold text, or a pattern of paths.
+    if (span.end - span.start) as usize >= anchor.len() + "**".len() {
+        return SyntaxError::new(span, "a value cannot begin with `**`: YAML takes it for an alias".to_owned())
+            .help("if this is a placeholder, write the value in its place; else put it in quotes");
+    }
     SyntaxError::new(span, format!("`*{anchor}` refers to an anchor that is not defined before it in this document"))
         .help(&format!("define `&{anchor}` earlier in the same document, or quote the value if the `*` belongs to it"))
 }

@@ -79,7 +79,7 @@ fn difference<'m>(message: &str, other: &'m str) -> Difference<'m> {
         return Difference::Names;
     }
     // A number without what it counts says nothing.
-    let is_bare = read(other, last).bytes().all(|byte| byte.is_ascii_digit());
+    let is_bare = read(other, last) == "both" || read(other, last).bytes().all(|byte| byte.is_ascii_digit());
     let end = theirs.get(theirs.len() - behind).filter(|_| is_bare).unwrap_or(last).end;
     Difference::Numbers(read(other, &(first.start..end)).trim_end_matches([',', ':', ';']))
 }
@@ -89,6 +89,9 @@ fn read<'t>(text: &'t str, range: &Range<usize>) -> &'t str {
 }
 
 fn digits(word: &str) -> String {
+    if word == "both" {
+        return "2".to_owned();
+    }
     word.chars().filter(char::is_ascii_digit).collect()
 }
 
