@@ -3,7 +3,7 @@
 use std::cell::LazyCell;
 
 use super::beside::OwnScript;
-use super::data::{PACKAGE_MANAGERS, holds};
+use super::data::{OFFICIAL, PACKAGE_MANAGERS, holds};
 use super::mounted::file_at;
 use crate::cluster::{Cluster, ContainerRef, Image};
 use crate::hook::{self, Entrypoint, File, Frame, Pid1};
@@ -347,18 +347,18 @@ impl Cluster<'_> {
     pub(in crate::cluster) fn does_chores_beside(&self, container: ContainerRef<'_>) -> bool {
         let program = |one: ContainerRef<'_>| one.image().map(|image| Image::parse(image).repository.to_owned());
         let lends = |other: ContainerRef<'_>| other.index != container.index && program(other) == program(container);
-        // A script that is too long to be followed still shows how it ends.
-        let runs_long_loop = || {
-            let files = self.mounted_files(container);
-            let mut scripts = container.container.words().flatten().filter_map(|word| file_at(&files, word));
-            scripts.any(|script| {
-                let end: Vec<&str> = script.text.split_whitespace().rev().take(3).collect();
-                matches!(end[..], ["done", _, word] if is_sleep(word))
-            })
+        // Who runs the server of a public image once more needs no script for that. An image of one's own may have several.
+        let has_script = |process: &Process<'_>| {
+            let is_public = container
+                .image()
+                .map(Image::parse)
+                .is_some_and(|image| image.is_official(image.name) && holds(&OFFICIAL, image.name));
+            let is_unknown = process.entry.shell.is_some() && process.entry.pid1 == Pid1::Unknown;
+            is_public && is_unknown && container.container.probes().next().is_none()
         };
         container.ports.is_empty()
             && self.containers(container.workload).any(lends)
-            && (self.process_of(container).is_some_and(|process| process.does_chores()) || runs_long_loop())
+            && self.process_of(container).is_some_and(|process| process.does_chores() || has_script(&process))
     }
 
     /// Whether a container runs uWSGI with settings that are all in sight, none of which makes it end on SIGTERM.
