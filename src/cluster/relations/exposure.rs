@@ -1,5 +1,7 @@
 //! Which workloads clients reach, and through which containers.
 
+use memchr::memmem::Finder;
+
 use super::select::{Match, matches};
 use crate::cluster::numbers::sibling::is_for_work;
 use crate::cluster::platform::image::{Image, is_gateway_proxy, is_sidecar};
@@ -112,7 +114,15 @@ impl Cluster<'_> {
     }
 
     fn exposure_of_container<'c>(&'c self, container: ContainerRef<'c>) -> Option<Exposure<'c>> {
-        self.nearest(container.workload, |service| self.is_target(container, service))
+        let workload = container.workload;
+        let nearest = |container| self.nearest(workload, |service| self.is_target(container, service));
+        if container.native {
+            return nearest(container);
+        }
+        self.exposure_of(workload)?;
+        let all = || self.containers(workload).map(|container| Some(nearest(container)?.service.id)).collect();
+        let reached = self.reached.get(workload.id as usize)?.get_or_init(all).get(container.index as usize)?;
+        Some(Exposure { service: self.linked(reached.as_slice(), a_service).next()? })
     }
 
     fn nearest<'c>(
@@ -253,7 +263,10 @@ impl Cluster<'_> {
     /// Whether a container is told the name of a Service that leads to others, as in `http://shop:8080`.
     fn is_called(&self, service: Of<'_, Service>) -> bool {
         let is_name = |c: char| c.is_ascii_alphanumeric() || c == '-';
-        let names = |text: &str| text.split(|c| !is_name(c)).any(|word| word == service.object.name());
+        let name = service.object.name();
+        let finder = Finder::new(name);
+        let names =
+            |text: &str| finder.find(text.as_bytes()).is_some() && text.split(|c| !is_name(c)).any(|word| word == name);
         let is_behind = |id: u32| self.workloads_of_service(service).any(|workload| workload.id == id);
         let others = self.all.workloads.iter().filter(|id| !is_behind(**id));
         let workloads = others.filter_map(|&id| self.workload(id));
@@ -285,18 +298,13 @@ impl Cluster<'_> {
 
     /// The ServiceMonitors near a Service that select it.
     pub(super) fn monitors_of<'c>(&'c self, service: Of<'c, Service>) -> impl Iterator<Item = &'c ServiceMonitor> {
-        let monitors = self.monitors.get_or_init(|| {
-            let is_monitor =
-                |id: &u32| self.object(*id).is_some_and(|object| matches!(object.body, Body::ServiceMonitor(_)));
-            self.all.others.iter().copied().filter(is_monitor).collect()
-        });
-        monitors.iter().filter_map(|&id| self.object(id)).filter_map(move |object| {
+        let monitors = self.others_near(service.object, &self.monitors, |body| matches!(body, Body::ServiceMonitor(_)));
+        monitors.filter_map(move |object| {
             let Body::ServiceMonitor(monitor) = &object.body else { return None };
             let selects = |selector: &Selector| {
                 !selector.is_empty() && matches(selector, &service.object.metadata.labels) == Match::Yes
             };
-            let is_near = self.distance(object, service.object) <= Distance::Near;
-            (is_near && monitor.selector.as_ref().is_some_and(selects)).then_some(monitor.as_ref())
+            monitor.selector.as_ref().is_some_and(selects).then_some(monitor.as_ref())
         })
     }
 
