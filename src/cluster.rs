@@ -132,6 +132,8 @@ pub struct Cluster<'o> {
     /// The Namespaces, by their names.
     namespaces: OnceLock<HashMap<String, Vec<u32>>>,
     /// The ServiceMonitors.
+    /// The workloads with an image from `localhost`.
+    from_localhost: OnceLock<Vec<u32>>,
     monitors: OnceLock<ByFolder>,
     /// The kustomizations.
     kustomizations: OnceLock<ByFolder>,
@@ -296,6 +298,7 @@ impl<'o> Cluster<'o> {
             above: Above::default(),
             syncs: Vec::new(),
             monitors: OnceLock::new(),
+            from_localhost: OnceLock::new(),
             kustomizations: OnceLock::new(),
             labels_selectors: OnceLock::new(),
             misspelled: OnceLock::new(),
