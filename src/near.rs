@@ -18,6 +18,7 @@ pub(crate) fn is_slip_of_file(one: &str, other: &str) -> bool {
         |name| -> &str { [".yaml", ".yml"].iter().find_map(|ending| str::strip_suffix(name, ending)).unwrap_or(name) };
     let (one, other) = (stem(one), stem(other));
     one.matches(char::is_numeric).eq(other.matches(char::is_numeric))
+        && one.len().abs_diff(other.len()) <= 1
         && strsim::osa_distance(one, other) <= (one.len() / LETTERS_FOR_A_SLIP).min(1)
 }
 

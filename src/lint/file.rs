@@ -347,7 +347,8 @@ impl File {
             }
             Look::Outline(_) | Look::Wanted => {}
             Look::Unclear => {
-                if let Some(names) = names_if_irrelevant(&Margin::new(document), 0..to_u32(document.len())) {
+                let names = names_if_irrelevant(&Margin::new(document), 0..to_u32(document.len()));
+                if let Some(names) = names.filter(|(_, kind)| !relevant(kind)) {
                     match yaml::parse(id, text, range.clone()).error {
                         Some(error) => self.refuse_document(text, document, &range, number, error),
                         None => self.skip_document(id, names, document, &range, number),

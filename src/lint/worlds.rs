@@ -4,6 +4,7 @@ mod again;
 pub(super) mod around;
 mod build;
 mod called;
+mod causes;
 mod charts;
 mod fates;
 pub(super) mod flux;

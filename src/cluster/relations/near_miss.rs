@@ -162,7 +162,7 @@ impl Cluster<'_> {
         let known = self.lookup().named(name).iter().filter_map(|&id| self.object(id));
         let mut named = known.chain(self.objects()).filter(|object| is_target(object)).peekable();
         let exists = named.peek().is_some();
-        if named.any(|object| here(object)) {
+        if named.any(here) {
             return None;
         }
         let beside = |workload: &WorkloadRef<'c>| {

@@ -2,7 +2,7 @@
 //! were forgotten.
 
 use std::cell::{LazyCell, OnceCell};
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
 use foldhash::{HashMap, HashSet};
 
@@ -11,16 +11,15 @@ use super::called::Called;
 use super::leftover::{Told, has_sets};
 use super::paths::folder_of;
 use super::world::World;
-use super::{Fate, Worlds, is_below, is_written_twice, orders};
+use super::{Fate, Worlds, causes, is_below, is_written_twice, orders};
 use crate::cluster::is_kustomization;
 use crate::compose::Rendering;
-use crate::compose::kustomize::{FINDS_NO, FINDS_NOTHING, NO_KUSTOMIZATION, NamedAs, join};
+use crate::compose::kustomize::{FINDS_NO, NamedAs};
 use crate::compose::roots;
 use crate::finding::Label;
 use crate::lint::File;
 use crate::lint::file::duplicates;
 use crate::model::{Object, Problem, ProblemKind};
-use crate::near::is_slip_of_file;
 use crate::source::{SourceId, Span, to_u32};
 
 impl Worlds {
@@ -62,9 +61,7 @@ impl Worlds {
         self.problems.dedup_by(|later, first| {
             (later.span, later.kind) == (first.span, first.kind) && opening(&later.message) == opening(&first.message)
         });
-        sum_up_missing(&mut self.problems);
-        name_near_files(&mut self.problems, &files);
-        point_at_slips(&mut self.problems, &files);
+        causes::tell(&mut self.problems, &files);
         self.open.sort_by_key(|open| open.place);
         self.open.dedup();
         let managed = self.managed(kustomizations);
@@ -254,82 +251,4 @@ fn loses_a_list(file: &File) -> bool {
 fn lacks_an_object(problem: &Problem) -> bool {
     let openings = [FINDS_NO, "there is no workload", "there is no ConfigMap", "there is no Secret"];
     openings.iter().any(|opening| problem.message.starts_with(opening))
-}
-
-/// How many paths of one kustomization that lead nowhere are told one by one.
-const FEW: usize = 3;
-
-/// Makes one problem of those about the paths that a kustomization names in vain, where these are many: they have one cause.
-fn sum_up_missing(problems: &mut Vec<Problem>) {
-    let kind = |problem: &Problem| {
-        let is_missing = problem.message.starts_with(FINDS_NOTHING) || problem.message.ends_with(NO_KUSTOMIZATION);
-        is_missing.then(|| (problem.span.source, problem.kind, problem.help.clone()))
-    };
-    let mut all: BTreeMap<_, usize> = BTreeMap::new();
-    problems.iter().filter_map(kind).for_each(|kind| *all.entry(kind).or_default() += 1);
-    all.retain(|_, count| *count > FEW);
-    problems.retain_mut(|problem| {
-        let Some(count) = kind(problem).and_then(|kind| all.get_mut(&kind)) else { return true };
-        let others = std::mem::take(count).saturating_sub(1);
-        let what = if problem.message.ends_with(NO_KUSTOMIZATION) { "have none, either" } else { "are missing, too" };
-        problem.message.push_str(&format!(", and {others} others that are named here {what}"));
-        others > 0
-    });
-}
-
-/// Says of a path that leads nowhere which file beside it was probably meant: one that the kustomization does not name.
-fn name_near_files<'f>(problems: &mut [Problem], files: &(impl Iterator<Item = &'f File> + Clone)) {
-    for problem in problems {
-        let path =
-            problem.message.strip_prefix(FINDS_NOTHING).and_then(|rest| rest.strip_prefix(" `")?.strip_suffix('`'));
-        let Some(path) = path.filter(|_| problem.help.as_deref().is_some_and(|help| help.starts_with("correct")))
-        else {
-            continue;
-        };
-        let Some(recipe) = files.clone().find(|file| file.id == problem.span.source) else { continue };
-        let Some(missing) = join(folder_of(recipe.source.location()), path) else { continue };
-        let name = path.rsplit('/').next().unwrap_or(path);
-        let locations = files.clone().map(|file| file.source.location());
-        let beside = locations.filter(|other| folder_of(other) == folder_of(&missing) && !is_kustomization(other));
-        let is_named = |other: &str| recipe.whole_text().is_none_or(|text| text.contains(other));
-        let mut near = beside.filter_map(|other| other.rsplit('/').next());
-        if let Some(near) = near.find(|other| is_slip_of_file(name, other) && !is_named(other)) {
-            let folder = path.strip_suffix(name).unwrap_or("");
-            problem.help = Some(format!("write `{folder}{near}`, if that is the file that is meant"));
-        }
-    }
-}
-
-/// Puts the refusal of a key that is written twice at the key whose indentation is the cause, where that is told already.
-fn point_at_slips<'f>(problems: &mut [Problem], files: &(impl Iterator<Item = &'f File> + Clone)) {
-    for problem in problems.iter_mut().filter(|problem| problem.message.ends_with("is written twice")) {
-        let Some((first, _)) = problem.related else { continue };
-        let written = files.clone().filter(|file| file.id == problem.span.source).flat_map(|file| &file.problems);
-        let mut slips = written.filter(|other| duplicates::is_slip(other));
-        if let Some(slip) = slips.find(|slip| first < slip.span && slip.span < problem.span) {
-            *problem = Problem { kind: problem.kind, ..slip.clone() };
-        }
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn many_missing_files_are_told_once() {
-        let missing = |file, line| Problem {
-            kind: ProblemKind::Missing,
-            span: Span::new(SourceId(file), line, line + 1),
-            message: format!("{FINDS_NOTHING} `{line}.yaml`"),
-            help: Some("correct the path, or remove it".to_owned()),
-            related: None,
-            repair: None,
-        };
-        let mut problems: Vec<_> = (0..5).map(|line| missing(0, line)).chain([missing(1, 0), missing(1, 1)]).collect();
-        sum_up_missing(&mut problems);
-        let said: Vec<&str> = problems.iter().map(|problem| problem.message.as_str()).collect();
-        let first = "there is no file or folder `0.yaml`, and 4 others that are named here are missing, too";
-        assert_eq!(said, [first, "there is no file or folder `0.yaml`", "there is no file or folder `1.yaml`"]);
-    }
 }

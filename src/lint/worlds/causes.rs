@@ -1,0 +1,106 @@
+//! Why a build is refused, where that takes a look at other files than it has read, or at several refusals together.
+
+use std::cell::LazyCell;
+use std::collections::BTreeMap;
+
+use foldhash::HashMap;
+
+use super::paths::folder_of;
+use crate::cluster::is_kustomization;
+use crate::compose::kustomize::{FINDS_NOTHING, NO_KUSTOMIZATION, join};
+use crate::lint::File;
+use crate::lint::file::duplicates;
+use crate::model::Problem;
+use crate::near::is_slip_of_file;
+use crate::source::SourceId;
+
+/// How many paths of one kustomization that lead nowhere are told one by one.
+const FEW: usize = 3;
+
+/// Tells problems by their causes.
+pub(super) fn tell<'f>(problems: &mut Vec<Problem>, files: &(impl Iterator<Item = &'f File> + Clone)) {
+    sum_up_missing(problems);
+    let by_id = LazyCell::new(|| files.clone().map(|file| (file.id, file)).collect::<HashMap<SourceId, &File>>());
+    let by_folder = LazyCell::new(|| {
+        let mut by_folder: HashMap<&str, Vec<&str>> = HashMap::default();
+        for location in files.clone().map(|file| file.source.location()).filter(|path| !is_kustomization(path)) {
+            by_folder.entry(folder_of(location)).or_default().push(location);
+        }
+        by_folder
+    });
+    for problem in problems {
+        let id = problem.span.source;
+        let file = || by_id.get(&id).copied();
+        let beside = |folder: &str| by_folder.get(folder).map_or(&[][..], Vec::as_slice);
+        if let Some(near) = near_file(problem, file, beside) {
+            problem.help = Some(format!("write `{near}`, if that is the file that is meant"));
+        } else if let Some(slip) = slip(problem, file) {
+            *problem = Problem { kind: problem.kind, ..slip.clone() };
+        }
+    }
+}
+
+/// Makes one problem of those about the paths that a kustomization names in vain, where these are many: they have one cause.
+fn sum_up_missing(problems: &mut Vec<Problem>) {
+    let kind = |problem: &Problem| {
+        let is_missing = problem.message.starts_with(FINDS_NOTHING) || problem.message.ends_with(NO_KUSTOMIZATION);
+        is_missing.then(|| (problem.span.source, problem.kind, problem.help.clone()))
+    };
+    let mut all: BTreeMap<_, usize> = BTreeMap::new();
+    problems.iter().filter_map(kind).for_each(|kind| *all.entry(kind).or_default() += 1);
+    all.retain(|_, count| *count > FEW);
+    problems.retain_mut(|problem| {
+        let Some(count) = kind(problem).and_then(|kind| all.get_mut(&kind)) else { return true };
+        let others = std::mem::take(count).saturating_sub(1);
+        let what = if problem.message.ends_with(NO_KUSTOMIZATION) { "have none, either" } else { "are missing, too" };
+        problem.message.push_str(&format!(", and {others} others that are named here {what}"));
+        others > 0
+    });
+}
+
+/// What was probably meant by a path that leads nowhere: a file beside it that the kustomization does not name.
+fn near_file<'f>(
+    problem: &Problem,
+    recipe: impl Fn() -> Option<&'f File>,
+    in_folder: impl Fn(&str) -> &'f [&'f str],
+) -> Option<String> {
+    let path = problem.message.strip_prefix(FINDS_NOTHING)?.strip_prefix(" `")?.strip_suffix('`')?;
+    problem.help.as_deref().filter(|help| help.starts_with("correct"))?;
+    let recipe = recipe()?;
+    let missing = join(folder_of(recipe.source.location()), path)?;
+    let (name, text) = (path.rsplit('/').next()?, recipe.whole_text()?);
+    let mut beside = in_folder(folder_of(&missing)).iter().filter_map(|other| other.rsplit('/').next());
+    let near = beside.find(|other| is_slip_of_file(name, other) && !text.contains(other))?;
+    Some(format!("{}{near}", path.strip_suffix(name)?))
+}
+
+/// What is told already about the key whose indentation is the cause that another one is written twice.
+fn slip<'f>(problem: &Problem, file: impl Fn() -> Option<&'f File>) -> Option<&'f Problem> {
+    let (first, _) = problem.related.as_ref().filter(|_| problem.message.ends_with("is written twice"))?;
+    let mut slips = file()?.problems.iter().filter(|other| duplicates::is_slip(other));
+    slips.find(|slip| *first < slip.span && slip.span < problem.span)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::model::ProblemKind;
+    use crate::source::Span;
+
+    #[test]
+    fn many_missing_files_are_told_once() {
+        let missing = |file, line| Problem {
+            kind: ProblemKind::Missing,
+            span: Span::new(SourceId(file), line, line + 1),
+            message: format!("{FINDS_NOTHING} `{line}.yaml`"),
+            help: Some("correct the path, or remove it".to_owned()),
+            related: None,
+            repair: None,
+        };
+        let mut problems: Vec<_> = (0..5).map(|line| missing(0, line)).chain([missing(1, 0), missing(1, 1)]).collect();
+        sum_up_missing(&mut problems);
+        let said: Vec<&str> = problems.iter().map(|problem| problem.message.as_str()).collect();
+        let first = "there is no file or folder `0.yaml`, and 4 others that are named here are missing, too";
+        assert_eq!(said, [first, "there is no file or folder `0.yaml`", "there is no file or folder `1.yaml`"]);
+    }
+}
