@@ -7,7 +7,7 @@ use std::sync::atomic::Ordering::Relaxed;
 
 use foldhash::HashMap;
 
-use super::around::{Beyond, Once, Surroundings, beyond, is_made_elsewhere, is_part_of_a_repository};
+use super::around::{Beyond, Calls, Once, Surroundings, beyond, is_made_elsewhere, is_part_of_a_repository};
 use super::charts::Charts;
 use super::orders::{Applier, has_orders};
 use super::paths::{Paths, folder_of};
@@ -18,7 +18,7 @@ use super::{Fate, Worlds, called, flux, is_below, orders};
 use crate::cluster::{Purpose, is_kustomization};
 use crate::compose::kustomize::{Built, EMPTY, Found, Kustomize, Order};
 use crate::compose::roots::{self, Recipe, Recipes};
-use crate::join::{Join, by_parts};
+use crate::join::{Join, both, by_parts};
 use crate::lint::File;
 use crate::model::{self, Body, ProblemKind};
 use crate::source::{SourceId, Span};
@@ -121,24 +121,7 @@ impl Worlds {
                     .unwrap_or_else(|| is_part_of_a_repository(&self.recipes, files.clone(), &in_project, &around));
             }
             is_part.store(self.is_part, Relaxed);
-            let orders = files.clone().filter(|file| self.orders.contains(&file.id));
-            let foreign = orders::foreign(orders.clone(), &self.recipes);
-            let sets = Sets::new(orders.clone(), &files, &self.recipes);
-            self.appliers = Applier::all(orders.clone(), &self.recipes, &foreign, sets.appliers);
-            self.by_flux = orders::by_flux(orders.clone(), &self.recipes, &foreign);
-            let mut delivered = orders::delivered_by_all(orders.clone(), &self.recipes, &foreign);
-            delivered.extend(sets.delivered);
-            self.meant = Pattern::all(orders.clone()).into_iter().chain(sets.open).collect();
-            let orders = orders::changing(orders, &self.recipes, &delivered, &foreign);
-            let found = match self.roots.take() {
-                Some((known, roots)) if known == delivered => roots,
-                _ => {
-                    let called = called::overlays(&self.recipes, calls);
-                    roots::roots(&self.recipes, &delivered.iter().cloned().chain(called).collect())
-                }
-            };
-            let mut roots = found.applied.clone();
-            self.roots = Some((delivered, found));
+            let (mut roots, orders) = self.find_roots(&files, calls, join);
             if let Some(asked) = asked {
                 let [near, far] = roots::concerned(&self.recipes, &roots, asked);
                 roots = near;
@@ -188,7 +171,39 @@ impl Worlds {
         all.sort_by(|a, b| a.folder.cmp(&b.folder));
         let Self { fates, far, recipes, roots, orders, meant, appliers, by_flux, is_part, .. } = self;
         let known = Self { fates, far, recipes, roots, is_part, orders, meant, appliers, by_flux, ..Self::default() };
-        Self { all, charts, hasher, ..known }.sum_up(files, &kustomizations, calls)
+        Self { all, charts, hasher, ..known }.sum_up(files, &kustomizations, calls, join)
+    }
+
+    /// Works out who applies what. Answers with the folders to build, and with what is changed in some of them on the way.
+    fn find_roots<'f>(
+        &mut self,
+        files: &(impl Iterator<Item = &'f File> + Clone),
+        calls: Calls<'_>,
+        join: Join<'_>,
+    ) -> (BTreeSet<String>, HashMap<String, Order<'f>>) {
+        let all: Vec<&File> = files.clone().collect();
+        let told: Vec<&File> = files.clone().filter(|file| self.orders.contains(&file.id)).collect();
+        let (told, recipes, known) = (told.iter().copied(), &self.recipes, self.roots.take());
+        let read_orders = || {
+            let foreign = orders::foreign(told.clone(), recipes);
+            let sets = Sets::new(told.clone(), &all.iter().copied(), recipes);
+            self.appliers = Applier::all(told.clone(), recipes, &foreign, sets.appliers);
+            self.by_flux = orders::by_flux(told.clone(), recipes, &foreign);
+            self.meant = Pattern::all(told.clone()).into_iter().chain(sets.open).collect();
+            let mut delivered = orders::delivered_by_all(told.clone(), recipes, &foreign);
+            delivered.extend(sets.delivered);
+            (orders::changing(told.clone(), recipes, &delivered, &foreign), delivered)
+        };
+        // This reads documents and scripts.
+        let called = || called::overlays(recipes, calls);
+        let ((orders, delivered), first) = both(join, read_orders, || known.is_none().then(called));
+        let found = match known {
+            Some((known, roots)) if known == delivered => roots,
+            _ => roots::roots(recipes, &delivered.iter().cloned().chain(first.unwrap_or_else(called)).collect()),
+        };
+        let roots = found.applied.clone();
+        self.roots = Some((delivered, found));
+        (roots, orders)
     }
 }
 

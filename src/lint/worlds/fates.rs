@@ -1,8 +1,9 @@
 //! What becomes of the files, once it is known what is built from them: which are judged there, which are left out, and which
 //! were forgotten.
 
-use std::cell::{LazyCell, OnceCell};
+use std::cell::LazyCell;
 use std::collections::BTreeSet;
+use std::sync::OnceLock;
 
 use foldhash::{HashMap, HashSet};
 
@@ -17,6 +18,7 @@ use crate::compose::Rendering;
 use crate::compose::kustomize::{FINDS_NO, NamedAs};
 use crate::compose::roots;
 use crate::finding::Label;
+use crate::join::{Join, both};
 use crate::lint::File;
 use crate::lint::file::duplicates;
 use crate::model::{Object, Problem, ProblemKind};
@@ -28,11 +30,12 @@ impl Worlds {
         files: impl Iterator<Item = &'f File> + Clone,
         kustomizations: &[&'f File],
         calls: Calls<'_>,
+        join: Join<'_>,
     ) -> Self {
         let (mut refused, mut beside) = (BTreeSet::new(), Vec::new());
         let short = kustomizations.iter().filter(|file| loses_a_list(file)).map(|file| file.id);
         let short: BTreeSet<SourceId> = short.collect();
-        let Neglected { left_over, passed_over, told } = self.neglected(files.clone(), calls);
+        let Neglected { left_over, passed_over, told } = self.neglected(files.clone(), calls, join);
         (self.left_over, self.told) = (left_over, told);
         for world in &self.all {
             let Rendering { inputs, orders, problems, open, .. } = &world.rendering;
@@ -115,7 +118,12 @@ impl Worlds {
     }
 
     /// Who applies what, as far as that changes what is said.
-    fn neglected<'f>(&self, files: impl Iterator<Item = &'f File> + Clone, calls: Calls<'_>) -> Neglected {
+    fn neglected<'f>(
+        &self,
+        files: impl Iterator<Item = &'f File> + Clone,
+        calls: Calls<'_>,
+        join: Join<'_>,
+    ) -> Neglected {
         let Some((delivered, roots)) = &self.roots else { return Neglected::default() };
         let orders = files.clone().filter(|file| self.orders.contains(&file.id));
         // What a kustomization applies may be told another path there.
@@ -129,8 +137,37 @@ impl Worlds {
             orders: orders.map(|file| file.source.location()).collect(),
             open: &self.meant,
             tops: orders::tops(files.clone()),
-            parts: OnceCell::new(),
+            parts: OnceLock::new(),
         };
+        let left_over = || if orders_of.orders.is_empty() { BTreeSet::new() } else { orders_of.left_over() };
+        let ((mut neglected, mut copied), left_over) =
+            both(join, || self.passed_over(&orders_of, delivered, calls), left_over);
+        neglected.left_over = left_over.into_iter().map(str::to_owned).collect();
+        // Who does not say which folders are meant may mean any.
+        if !(neglected.passed_over.is_empty() && neglected.left_over.is_empty()) && has_sets(files) {
+            neglected.passed_over.clear();
+            neglected.left_over.clear();
+        }
+        neglected.passed_over.append(&mut copied);
+        if !neglected.passed_over.is_empty() {
+            // Who begins with a part of one applies that part.
+            let others = self.all.iter().filter_map(|world| world.folder.as_ref());
+            let others = others.filter(|folder| !neglected.passed_over.contains(*folder));
+            let applied = roots::parts_of_all(&self.recipes, others.map(String::as_str));
+            let unused = neglected.passed_over.iter().filter(|folder| !applied.contains(folder.as_str()));
+            neglected.left_over.extend(unused.cloned());
+        }
+        neglected
+    }
+
+    /// Which of the folders that cannot be built somebody is told to build, and which nobody; and those that are only there to
+    /// be copied.
+    fn passed_over(
+        &self,
+        orders_of: &Told<'_>,
+        delivered: &[String],
+        calls: Calls<'_>,
+    ) -> (Neglected, BTreeSet<String>) {
         let beside: BTreeSet<&str> = delivered.iter().map(|folder| folder_of(folder)).collect();
         let (mut neglected, mut copied) = (Neglected::default(), BTreeSet::new());
         let lacks = |world: &&World| world.rendering.problems.iter().any(|it| it.kind == ProblemKind::Missing);
@@ -155,23 +192,7 @@ impl Worlds {
         }
         let folders = self.all.iter().filter_map(|world| world.folder.as_ref());
         neglected.passed_over.extend(folders.filter(|folder| orders_of.is_unnamed_legacy(folder, calls)).cloned());
-        let left_over = if orders_of.orders.is_empty() { BTreeSet::new() } else { orders_of.left_over() };
-        neglected.left_over = left_over.into_iter().map(str::to_owned).collect();
-        // Who does not say which folders are meant may mean any.
-        if !(neglected.passed_over.is_empty() && neglected.left_over.is_empty()) && has_sets(files) {
-            neglected.passed_over.clear();
-            neglected.left_over.clear();
-        }
-        neglected.passed_over.append(&mut copied);
-        if !neglected.passed_over.is_empty() {
-            // Who begins with a part of one applies that part.
-            let others = self.all.iter().filter_map(|world| world.folder.as_ref());
-            let others = others.filter(|folder| !neglected.passed_over.contains(*folder));
-            let applied = roots::parts_of_all(&self.recipes, others.map(String::as_str));
-            let unused = neglected.passed_over.iter().filter(|folder| !applied.contains(folder.as_str()));
-            neglected.left_over.extend(unused.cloned());
-        }
-        neglected
+        (neglected, copied)
     }
 
     /// The folders whose files are applied by kustomizations, each with its own: those that have one, and those below it of

@@ -1,7 +1,7 @@
 //! Folders that are left over: nobody applies them, though somebody is told to apply those beside them.
 
-use std::cell::OnceCell;
 use std::collections::BTreeSet;
+use std::sync::OnceLock;
 
 use foldhash::{HashMap, HashSet};
 
@@ -35,7 +35,7 @@ pub(super) struct Told<'w> {
     /// The folders in which their projects begin.
     pub(super) tops: BTreeSet<&'w str>,
     /// All that is made of what somebody is told to apply; worked out when first asked for.
-    pub(super) parts: OnceCell<HashSet<&'w str>>,
+    pub(super) parts: OnceLock<HashSet<&'w str>>,
 }
 
 /// How many folders of some are applied, and how many there are.
@@ -61,14 +61,16 @@ impl<'w> Told<'w> {
     /// near them; and bases that nothing begins with. Elsewhere they may be for another repository, and at the top for people,
     /// who begin a cluster.
     pub(super) fn left_over(&self) -> BTreeSet<&'w str> {
-        let mut applied: HashSet<&str> = HashSet::default();
+        let (told, rest): (Vec<&str>, Vec<&str>) =
+            self.roots.applied.iter().map(String::as_str).partition(|root| self.is_applied(root));
+        let mut applied = roots::parts_of_all(self.recipes, told);
         let mut others = Vec::new();
-        for root in &self.roots.applied {
+        for root in rest {
             let parts = roots::parts(self.recipes, root);
-            if self.is_applied(root) || !parts.is_disjoint(&self.orders) {
-                applied.extend(parts);
+            if parts.is_disjoint(&self.orders) {
+                others.push((root, parts));
             } else {
-                others.push((root.as_str(), parts));
+                applied.extend(parts);
             }
         }
         let mut all = Share::default();
@@ -226,7 +228,7 @@ mod tests {
             orders: HashSet::from_iter(["clusters/eu/apps.yaml"]),
             open: &[],
             tops: BTreeSet::from([""]),
-            parts: OnceCell::new(),
+            parts: OnceLock::new(),
         }
     }
 
