@@ -31,6 +31,9 @@ pub enum Strangeness {
 /// What the parts of an application are called that fetch their work themselves.
 const WORKERS: &[&str] = &["beat", "celery", "consumer", "cron", "scheduler", "sidekiq", "worker", "workers"];
 
+/// Among how many workloads behind a Service the server of a worker is looked for.
+const FEW: usize = 8;
+
 impl Cluster<'_> {
     /// The first workload behind a Service that is a Job or another one's worker, or declares other ports than the one
     /// that the Service sends traffic to, while another one has it.
@@ -54,10 +57,11 @@ impl Cluster<'_> {
                 let is_probed = || self.containers(**workload).any(|container| probes(container, &target));
                 let lacks_port = !has(**workload) && self.declares_ports(**workload) && !is_probed();
                 let gets_traffic = matches!(target, PortRef::Number(_)) || has(**workload);
-                let servers = workloads.iter().filter(answers).copied();
+                let servers = workloads.iter().take(FEW).filter(answers).copied();
                 let is_worker = || gets_traffic && self.works_for(**workload, servers);
-                let has_pods =
-                    self.replicas_of(**workload).lowest != Some(0) && workload.suspend.known() != Some(&true);
+                let is_scaled = || self.autoscalers_of(**workload).next().is_some();
+                let has_pods = (self.replicas_of(**workload).lowest != Some(0) || is_scaled())
+                    && workload.suspend.known() != Some(&true);
                 (!workload.is_long_running() || lacks_port || is_worker()) && has_pods
             };
             let workload = workloads.iter().find(other)?;
@@ -101,10 +105,10 @@ impl Cluster<'_> {
             })
         };
         let others = || self.workloads_of_service(service).filter(|other| other.id != workload.id);
-        let servers = || others().filter(|other| other.is_long_running() && answers(*other));
+        let serves = |other: &WorkloadRef<'_>| other.is_long_running() && answers(*other);
         others().next().is_some()
-            && (!answers(workload) && self.declares_ports(workload) && servers().next().is_some()
-                || self.works_for(workload, servers()))
+            && (!answers(workload) && self.declares_ports(workload) && others().any(|other| serves(&other))
+                || self.works_for(workload, others().take(FEW).filter(serves)))
     }
 
     /// A label that all workloads behind a Service have but for a stranger, and that one of them is selected by.
