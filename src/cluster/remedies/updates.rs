@@ -163,13 +163,15 @@ impl Cluster<'_> {
                     "set `maxUnavailable: 0` and `maxSurge: 1`, if there is always room for a pod apart from the first";
                 if alone { (apart.to_owned(), None) } else { one_less() }
             }
+            // Who forbids a pod more may have no room for it, and the update would wait for ever.
+            None if numbers.surge == 0 => {
+                let words = "set `maxUnavailable: 0` and `maxSurge: 1`";
+                let repair = workload.set_rolling(Repair::risky(words), &[("maxSurge", 1), ("maxUnavailable", 0)]);
+                (format!("{words}, if there is always room for one more pod"), repair)
+            }
             None => {
-                let (words, numbers): (_, &[(&str, i64)]) = if numbers.surge == 0 {
-                    ("set `maxUnavailable: 0` and `maxSurge: 1`", &[("maxSurge", 1), ("maxUnavailable", 0)])
-                } else {
-                    ("set `maxUnavailable: 0`", &[("maxUnavailable", 0)])
-                };
-                (words.to_owned(), workload.set_rolling(Repair::safe(words), numbers))
+                let words = "set `maxUnavailable: 0`";
+                (words.to_owned(), workload.set_rolling(Repair::safe(words), &[("maxUnavailable", 0)]))
             }
         }
     }

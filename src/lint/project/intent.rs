@@ -112,7 +112,10 @@ fn reason_at(file: &File, place: Span, says: &dyn Fn(&str) -> bool) -> Option<Sp
     const WORDS_OF_A_REASON: usize = 5;
     let document = Document::around(file.source(), place)?;
     let place = place.counted_from(document.base);
-    let tree = document.parsed.trees.iter().find(|tree| tree.root().text_span().contains(place))?;
+    let comments = match document.tree_at(place) {
+        Some(tree) => tree.comments().to_vec(),
+        None => comments_of_template(&document),
+    };
     let between = |from: u32, to: u32| document.text.get(from as usize..to as usize);
     let leads_here = |comment: &Span| {
         let is_on_the_way = |line: &str| {
@@ -123,15 +126,34 @@ fn reason_at(file: &File, place: Span, says: &dyn Fn(&str) -> bool) -> Option<Sp
         let line = between(0, comment.start).and_then(|before| before.rsplit('\n').next()).unwrap_or_default();
         let above = between(comment.end, place.start)
             .map(|text| text.contains('\n') && is_on_the_way(line) && text.lines().all(is_on_the_way));
-        let behind = between(place.end, comment.start).map(|text| !text.contains('\n'));
+        let behind = between(place.end, comment.start).map(|text| match text.split_once('\n') {
+            // The other one of the two numbers may come below.
+            Some((_, below)) => {
+                below.trim_start().starts_with("max") && below.lines().all(is_on_the_way) && !line.trim().is_empty()
+            }
+            None => true,
+        });
         above.or(behind).unwrap_or(false)
     };
-    let lines: Vec<&Span> = tree.comments().iter().filter(|comment| leads_here(comment)).collect();
+    let lines: Vec<&Span> = comments.iter().filter(|comment| leads_here(comment)).collect();
     let text: String = lines.iter().filter_map(|line| between(line.start, line.end)).collect::<Vec<_>>().join(" ");
     let is_open = ["TODO", "FIXME", "type:"].iter().any(|mark| text.contains(mark));
     let words = text.split_whitespace().filter(|word| word.contains(char::is_alphabetic)).count();
     let is_reason = words >= WORDS_OF_A_REASON && !is_open && says(&text.to_lowercase());
     lines.last().filter(|_| is_reason).map(|line| line.counted_to(document.base))
+}
+
+/// What looks like a comment in a document that cannot be read.
+fn comments_of_template(document: &Document<'_>) -> Vec<Span> {
+    let Span { source, mut start, end } = document.place;
+    let lines = document.text.get(start as usize..end as usize).unwrap_or("").split_inclusive('\n');
+    let comment = |line: &str| {
+        let from = start;
+        start += to_u32(line.len());
+        let at = if line.starts_with('#') { 0 } else { line.find(" #")? + 1 };
+        Some(Span::new(source, from + to_u32(at), from + to_u32(line.trim_end().len())))
+    };
+    lines.filter_map(comment).collect()
 }
 
 /// Whether a word may stand between a strategy and one of its fields.
@@ -238,7 +260,7 @@ fn blocks_on_purpose<P: Copy>(sentence: &[(P, &str)]) -> Option<P> {
 
 #[cfg(test)]
 mod tests {
-    use super::{blocks_on_purpose, said_above, said_at};
+    use super::{blocks_on_purpose, reason_at, said_above, said_at};
     use crate::lint::read;
     use crate::source::{Role, Source, SourceId, Span};
 
@@ -253,6 +275,24 @@ mod tests {
         let said = said_at(&file, place("maxUnavailable")).unwrap();
         assert!(text[said.start as usize..said.end as usize].starts_with("# One pod"));
         assert_eq!(said_at(&file, place("spec")), None);
+    }
+
+    #[test]
+    fn a_reason_stands_behind_either_number_also_in_a_template() {
+        let reason = "# the only node has no room for another pod";
+        for name in ["till", "{{ .Release.Name }}"] {
+            for (one, other, next, is_said) in [(reason, "", "", true), ("", reason, "", true), ("", "", reason, false)]
+            {
+                let text = format!(
+                    "apiVersion: apps/v1\nkind: Deployment\nmetadata:\n  name: {name}\nspec:\n  strategy:\n    rollingUpdate:\n      \
+                     maxUnavailable: 1 {one}\n      maxSurge: 0 {other}\n  paused: false {next}\n"
+                );
+                let at = u32::try_from(text.find("maxUnavailable").unwrap()).unwrap();
+                let file = read(SourceId(0), Source::new("till.yaml", text.clone().into_bytes(), Role::Focus));
+                let said = reason_at(&file, Span::new(SourceId(0), at, at + 17), &|_| true);
+                assert_eq!(said.is_some(), is_said, "{text}");
+            }
+        }
     }
 
     #[test]
