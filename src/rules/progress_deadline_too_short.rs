@@ -40,8 +40,8 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         let help = format!("set `progressDeadlineSeconds: {enough}`");
         let repair = workload.set_in_spec(Repair::safe(&help), "progressDeadlineSeconds", enough);
         finding = finding.help(help).repair(repair).about(workload.subject());
-        // Who allows a start much time, and writes no deadline, hardly expects it to take that long.
-        let is_allowance = deadline.place.is_none() && deadline.min_ready == 0 && !start.by_readiness;
+        // Who allows a start much time, and chooses no deadline, hardly expects it to take that long.
+        let is_allowance = deadline.is_default() && deadline.min_ready == 0 && !start.by_readiness;
         out.push(if is_allowance { finding.severity(Severity::Info) } else { finding });
     }
 }
