@@ -20,8 +20,12 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         let only_drains = cluster.stops_all_to_update(container.workload);
         let when = if only_drains { "; that matters at a drain, as an update stops all pods at once" } else { "" };
         let harm = format!(", while {} still sends it requests{again}{when}", exposure.service.title());
+        let (service, after) = match cluster.kept_address(container) {
+            Some((headless, seconds)) => (headless, format!("it is headless: clients keep an address for {seconds} s")),
+            None => (exposure.service, "clients reach it here, and for some seconds after the deletion".to_owned()),
+        };
         let mut finding = finding(cluster, container, &harm)
-            .because(exposure.service.object.title(), "clients reach it here, and for some seconds after the deletion")
+            .because(service.object.title(), after)
             .repair(cluster.add_delay(container, cluster.due_delay(container)));
         if is_asked_again
             || only_drains

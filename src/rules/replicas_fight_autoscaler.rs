@@ -60,4 +60,5 @@ const LEAVE: &str = "have Argo CD leave the number: `/spec/replicas` in `ignoreD
                      `RespectIgnoreDifferences=true` in `syncOptions`";
 const IGNORE: &str =
     "have Argo CD leave the number: add `/spec/replicas` to `ignoreDifferences`, which its syncs respect";
-const RESPECT: &str = "add `RespectIgnoreDifferences=true` to `syncOptions`: without it, Argo CD ignores `replicas` when it compares, but not when it syncs";
+const RESPECT: &str = "have Argo CD ignore `replicas` when it syncs, as it does when it compares: add \
+                       `RespectIgnoreDifferences=true` to `syncOptions` of the Application";

@@ -11,10 +11,8 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         let (title, other, rightful) = (service.title(), stranger.workload.title(), stranger.rightful.title());
         let finding = match (stranger.why, &stranger.target) {
             (Strangeness::Job, _) => {
-                let work = if stranger.workload.is_job() { "and ends" } else { "with the same image" };
-                let message = format!(
-                    "{title} also sends the traffic of {rightful} to {other}, which has other work to do {work}"
-                );
+                let work = if stranger.workload.is_job() { "has other work to do and ends" } else { "is its worker" };
+                let message = format!("{title} also sends the traffic of {rightful} to {other}, which {work}");
                 Finding::at(selector.place(), message)
             }
             (Strangeness::NoPort, PortRef::Number(port)) => Finding::at(
@@ -46,7 +44,9 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
                 let pods = [stranger.workload, stranger.rightful].map(|workload| cluster.template_of(workload));
                 let is_taken = pods.iter().flatten().any(|pod| pod.labels.get(COMPONENT).is_some());
                 let such = if is_taken { String::new() } else { format!(", such as `{COMPONENT}`") };
-                finding.help(format!("add a label that only the right pods have{such}"))
+                finding.help(format!(
+                    "give the pods of {rightful} a label of their own{such}, and then add it to this selector alone"
+                ))
             }
         };
         out.push(

@@ -85,12 +85,16 @@ impl Cluster<'_> {
         let takes = hook.map_or(0.0, |hook| seconds(hook.duration.lower));
         #[expect(clippy::cast_precision_loss, reason = "grace periods are small")]
         let (grace_end, least) = (grace as f64, LEAST_STOP_SECONDS as f64);
-        let removal = seconds(self.requests_end(container));
+        let end = self.requests_end(container);
+        let kept = self.kept_address(container).map(|(_, kept)| Duration::from_secs(kept.unsigned_abs()));
+        let (removal, requests) = match kept.filter(|kept| *kept > end) {
+            Some(kept) => (seconds(kept), "clients still have its address"),
+            None => (seconds(end), "new requests still arrive"),
+        };
         let signal = takes.min(grace_end);
         let kill = grace_end.max(signal + least);
         let event = |phase, from, to, note: String| Event { phase, from, to, note };
-        let mut events =
-            vec![event(Phase::EndpointRemoval, 0.0, Some(removal), "new requests still arrive".to_owned())];
+        let mut events = vec![event(Phase::EndpointRemoval, 0.0, Some(removal), requests.to_owned())];
         if let Some(hook) = hook {
             let known = hook.duration.upper.is_some_and(|upper| upper == hook.duration.lower);
             events.push(event(Phase::PreStop, 0.0, known.then_some(takes), hook.description.clone()));

@@ -93,8 +93,8 @@ impl Carrier<'_> {
             let text = self.project.file(place.source).and_then(File::whole_text);
             if let Some(above) = text.and_then(|text| only_one_below(text, place.start)) {
                 return format!(
-                    "{help}, and `{above}` above it, which would take away all that `{path}` has there; if that file \
-                     has `{field}`, remove it there, too"
+                    "{help}; remove `{above}` above it, too: left empty, it takes away all that `{path}` has there; if \
+                     that file has `{field}`, remove it there, too"
                 );
             }
             return format!("{help}; if `{path}` has `{field}`, remove it there, too");

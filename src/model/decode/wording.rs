@@ -10,6 +10,8 @@ pub(super) fn found(node: Node<'_>) -> String {
         yaml::Value::Null => "null".to_owned(),
         yaml::Value::Bool(value) => format!("the boolean {value}"),
         yaml::Value::Int(value) => format!("the number {value}"),
+        // Nobody recognises a long row of digits as `3.05e21`.
+        yaml::Value::Float(value) if value.abs() >= 1e16 => format!("the number {}", node.text()),
         yaml::Value::Float(value) => format!("the number {value:?}"),
         yaml::Value::Str(text) if text.chars().count() <= LONGEST && !text.contains('\n') => {
             format!("the string \"{text}\"")
