@@ -121,6 +121,10 @@ fn built(coverage: &Coverage) -> String {
     let places = |open: &[&Needed]| open.iter().map(|open| &open.path).collect::<BTreeSet<_>>().len();
     let needs: BTreeSet<_> = short.iter().map(|open| open.needs.as_str()).collect();
     let needs: Vec<_> = needs.into_iter().collect();
+    let needs = match &needs[..] {
+        [others @ .., last] if !others.is_empty() => format!("{} and {last}", others.join(", ")),
+        all => all.concat(),
+    };
     // Right behind the kustomizations that were built, it is clear what is counted.
     let is_clear = coverage.built > 0 && coverage.charts == 0;
     let are_kustomizations = short.iter().all(|open| is_kustomization(&open.path));
@@ -129,7 +133,7 @@ fn built(coverage: &Coverage) -> String {
         number => number.to_string(),
     };
     let without = [
-        (!short.is_empty()).then(|| format!("{incomplete} incomplete without {}", needs.join(" and "))),
+        (!short.is_empty()).then(|| format!("{incomplete} incomplete without {needs}")),
         (!long.is_empty()).then(|| format!("{} incomplete", count(places(&long), "chart"))),
     ];
     let without = without.into_iter().flatten().collect::<Vec<_>>().join("; ");
