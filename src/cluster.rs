@@ -131,9 +131,9 @@ pub struct Cluster<'o> {
     asked_by_webhooks: OnceLock<HashSet<u32>>,
     /// The Namespaces, by their names.
     namespaces: OnceLock<HashMap<String, Vec<u32>>>,
-    /// The ServiceMonitors.
     /// The workloads with an image from `localhost`.
     from_localhost: OnceLock<Vec<u32>>,
+    /// The ServiceMonitors.
     monitors: OnceLock<ByFolder>,
     /// The kustomizations.
     kustomizations: OnceLock<ByFolder>,

@@ -47,7 +47,7 @@ pub(super) fn repositories(files: Vec<PathBuf>) -> Repositories {
         Arc::clone(played.entry(folder.to_owned()).or_insert_with(|| called::played_in(folder).into()))
     };
     let repositories = repositories.with_players(move |manifest| called::player_of(Path::new(manifest), &played_in));
-    let repositories = repositories.with_appliers(|manifest| called::applier_of(Path::new(manifest)));
+    let repositories = repositories.with_appliers(|manifest| called::is_applied(Path::new(manifest)));
     repositories.with_fillers(|manifest| programs::filler_of(Path::new(manifest))).with_listeners(listens)
 }
 

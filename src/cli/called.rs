@@ -129,19 +129,18 @@ pub(super) fn player_of(manifest: &Path, played: &dyn Fn(&Path) -> Arc<[Played]>
     };
     let by_others = |folder| played(folder).iter().find(|(_, path)| is_it(path)).map(|(file, _)| file.clone());
     let file = by_itself().or_else(|| folders().find_map(by_others))?;
-    if applier_of(manifest).is_some() {
+    if is_applied(manifest) {
         return None;
     }
     Some(slashes(file.strip_prefix(&top).unwrap_or(&file)).into_owned())
 }
 
-/// A file that says to apply a manifest to a cluster.
-pub(super) fn applier_of(manifest: &Path) -> Option<String> {
-    let top = context_of(manifest.parent()?)?;
+/// Whether some file says to apply a manifest to a cluster.
+pub(super) fn is_applied(manifest: &Path) -> bool {
+    let Some(top) = manifest.parent().and_then(context_of) else { return false };
     let location = slashes(manifest);
     let mut all = manifest.ancestors().skip(1).take_while(|folder| folder.starts_with(&top)).flat_map(texts);
-    let (file, _) = all.find(|(_, text)| paths(text).iter().any(|(path, _)| may_lead_to(path, &location)))?;
-    Some(slashes(&file).into_owned())
+    all.any(|(_, text)| paths(&text).iter().any(|(path, _)| may_lead_to(path, &location)))
 }
 
 /// Whether a path means a file, from some folder.

@@ -2,6 +2,7 @@
 
 use std::ops::Deref;
 
+use super::platform::image::Image;
 use crate::finding::Subject;
 use crate::model::{Container, Object, Workload, WorkloadKind};
 use crate::source::Span;
@@ -131,7 +132,12 @@ impl Deref for ContainerRef<'_> {
     }
 }
 
-impl ContainerRef<'_> {
+impl<'c> ContainerRef<'c> {
+    /// Its image, whatever the version.
+    pub(super) fn repository(self) -> Option<&'c str> {
+        Some(Image::parse(self.container.image()?).repository)
+    }
+
     /// As the subject of a finding.
     pub fn subject(&self) -> Subject {
         Subject::Container(self.workload.id, self.index)

@@ -19,6 +19,7 @@ pub struct Repository {
 type Near = dyn Fn(&str) -> Option<Arc<Repository>> + Send + Sync;
 type Read = dyn Fn(&str) -> Option<String> + Send + Sync;
 type Teller = dyn Fn(&str) -> Option<String> + Send + Sync;
+type Applied = dyn Fn(&str) -> bool + Send + Sync;
 type Listens = dyn Fn(&str, Interpreter) -> Option<bool> + Send + Sync;
 
 /// Knows the repositories that manifests are in.
@@ -29,7 +30,7 @@ pub struct Repositories {
     read: Box<Read>,
     filler: Box<Teller>,
     player: Box<Teller>,
-    applier: Box<Teller>,
+    applied: Box<Applied>,
     listens: Box<Listens>,
 }
 
@@ -47,7 +48,7 @@ impl Repositories {
             read: Box::new(read),
             filler: Box::new(|_| None),
             player: Box::new(|_| None),
-            applier: Box::new(|_| None),
+            applied: Box::new(|_| false),
             listens: Box::new(|_, _| None),
         }
     }
@@ -70,15 +71,15 @@ impl Repositories {
         Self { player: Box::new(player), ..self }
     }
 
-    /// Takes who finds a document, a script or a pipeline that says to apply the manifest at a location.
+    /// Takes who tells whether a document, a script or a pipeline says to apply the manifest at a location.
     #[must_use]
-    pub fn with_appliers(self, applier: impl Fn(&str) -> Option<String> + Send + Sync + 'static) -> Self {
-        Self { applier: Box::new(applier), ..self }
+    pub fn with_appliers(self, applied: impl Fn(&str) -> bool + Send + Sync + 'static) -> Self {
+        Self { applied: Box::new(applied), ..self }
     }
 
-    /// The location of a file that says to apply a manifest.
-    pub(crate) fn applier_of(&self, location: &str) -> Option<String> {
-        (self.applier)(location)
+    /// Whether some file says to apply a manifest.
+    pub(crate) fn is_applied(&self, location: &str) -> bool {
+        (self.applied)(location)
     }
 
     /// The path of the file that says that Podman runs a manifest, in the repository.

@@ -345,8 +345,8 @@ impl Cluster<'_> {
 
     /// Whether a container only borrows the image of another one of its pod, for a script that does some chore again and again.
     pub(in crate::cluster) fn does_chores_beside(&self, container: ContainerRef<'_>) -> bool {
-        let program = |one: ContainerRef<'_>| one.image().map(|image| Image::parse(image).repository.to_owned());
-        let lends = |other: ContainerRef<'_>| other.index != container.index && program(other) == program(container);
+        let lends =
+            |other: ContainerRef<'_>| other.index != container.index && other.repository() == container.repository();
         // Who runs the server of a public image once more needs no script for that. An image of one's own may have several.
         let has_script = |process: &Process<'_>| {
             let is_public = container

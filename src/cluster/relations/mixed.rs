@@ -1,7 +1,7 @@
 //! Services that select pods which have nothing to do with one another.
 
 use super::exposure::{declares, probes};
-use crate::cluster::platform::image::{Image, is_sidecar};
+use crate::cluster::platform::image::is_sidecar;
 use crate::cluster::{Cluster, ContainerRef, Of, WorkloadRef};
 use crate::model::{ContainerPort, PortRef, Service, ServicePort};
 
@@ -84,9 +84,8 @@ impl Cluster<'_> {
     fn works_for<'c>(&'c self, workload: WorkloadRef<'c>, mut servers: impl Iterator<Item = WorkloadRef<'c>>) -> bool {
         let is_called_so = |it: WorkloadRef<'_>| it.object.name().split('-').any(|part| WORKERS.contains(&part));
         let Some(own) = self.containers(workload).next().filter(|_| is_called_so(workload)) else { return false };
-        let repository = |it: ContainerRef<'c>| Some(Image::parse(it.container.image()?).repository);
         let starts_another = |other: ContainerRef<'c>| {
-            repository(other).is_some() && repository(other) == repository(own) && !other.words().eq(own.words())
+            other.repository().is_some() && other.repository() == own.repository() && !other.words().eq(own.words())
         };
         own.words().next().is_some()
             && servers.any(|server| !is_called_so(server) && self.containers(server).any(starts_another))

@@ -3,8 +3,8 @@
 use super::lookup::Selected;
 use super::select::{Match, matches};
 use crate::cluster::platform::image::{Image, is_sidecar};
-use crate::cluster::{Cluster, Distance, Of, WorkloadRef};
-use crate::model::{Container, Labels, Object, Operator, Selector, Service, ServicePort, WorkloadKind};
+use crate::cluster::{Cluster, ContainerRef, Distance, Of, WorkloadRef};
+use crate::model::{Labels, Object, Operator, Selector, Service, ServicePort, WorkloadKind};
 use crate::source::Span;
 
 /// The last parts of keys that hold a version, in the spelling with dashes.
@@ -229,9 +229,7 @@ impl Cluster<'_> {
     }
 
     fn repositories<'c>(&'c self, workload: WorkloadRef<'c>) -> impl Iterator<Item = &'c str> {
-        let containers = self.containers(workload).map(|container| container.container);
-        let images = containers.filter(|container| !is_sidecar(container)).filter_map(Container::image);
-        images.map(|image| Image::parse(image).repository)
+        self.containers(workload).filter(|container| !is_sidecar(container)).filter_map(ContainerRef::repository)
     }
 }
 

@@ -33,12 +33,12 @@ pub(super) fn fault(options: &Node<'_>) -> Option<Problem> {
 
 /// Where fields of a kind stand among others.
 pub(super) fn of_kind(group: &str, version: &str, kind: &str) -> (i32, usize, String) {
-    let (part, at) = rank(kind, &FIRST[..], &LAST[..]);
+    let (part, at) = rank(kind, &FIRST, &LAST);
     (part, at, name(group, version, kind))
 }
 
-fn rank<T: AsRef<str>>(kind: &str, first: &[T], last: &[T]) -> (i32, usize) {
-    let place = |list: &[T]| list.iter().position(|known| known.as_ref() == kind);
+fn rank(kind: &str, first: &[&str], last: &[&str]) -> (i32, usize) {
+    let place = |list: &[&str]| list.iter().position(|known| *known == kind);
     place(first).map(|at| (0, at)).or_else(|| place(last).map(|at| (2, at))).unwrap_or((1, 0))
 }
 

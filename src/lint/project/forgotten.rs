@@ -19,7 +19,7 @@ pub(super) fn settle(
     for diagnostic in diagnostics.iter_mut().filter(|it| it.severity > Severity::Info && it.built.is_none()) {
         let id = diagnostic.finding.span.source;
         let Some(file) = files.get(id.0 as usize).copied().flatten() else { continue };
-        let is_by_hand = || repositories.is_some_and(|all| all.applier_of(file.source.location()).is_some());
+        let is_by_hand = || repositories.is_some_and(|all| all.is_applied(file.source.location()));
         if *known.entry(id).or_insert_with(|| worlds.is_kept_from_flux(id) && !is_by_hand()) {
             diagnostic.severity = Severity::Info;
             diagnostic.finding.message.push_str("; Flux does not apply this file");

@@ -14,15 +14,9 @@ use crate::compose::roots::{self, Recipes};
 /// developer's own environment is made, and production, unless that is what several parts of production begin with.
 pub(in crate::lint) fn overlays(recipes: &Recipes, calls: Calls<'_>) -> BTreeSet<String> {
     let is_production = |folder: &str| is_for_users(folder.rsplit('/').next().unwrap_or(folder));
-    let named = recipes.iter().flat_map(|(user, recipe)| {
-        // Few name anything beside them, which is told sooner than what that is.
-        let is_beside = move |folder: &str| folder_of(folder) == folder_of(user);
-        let below = recipe.names.iter().any(|(path, _)| is_beside(path)).then(|| roots::below(recipes, user));
-        below
-            .into_iter()
-            .flatten()
-            .filter(move |folder| is_beside(folder))
-            .map(move |folder| (folder, is_production(user)))
+    let named = recipes.keys().flat_map(|user| {
+        let beside = roots::below(recipes, user).filter(move |folder| folder_of(folder) == folder_of(user));
+        beside.map(move |folder| (folder, is_production(user)))
     });
     let named: BTreeSet<(&str, bool)> = named.collect();
     let is_wanted = |folder: &str| {

@@ -95,6 +95,7 @@ pub(in crate::lint) fn top(file: &File) -> &str {
 
 /// The folders in which the projects of some files begin.
 pub(super) fn tops<'f>(files: impl Iterator<Item = &'f File>) -> BTreeSet<&'f str> {
+    // `collect` would first sort one entry for each file, and nearly all are the same.
     let mut tops = BTreeSet::new();
     tops.extend(files.map(top));
     tops
