@@ -30,6 +30,8 @@ pub struct Source {
     pub complete: bool,
     /// Whether the text is what a program has made of files to be applied, so that nothing in it is a patch.
     pub is_built: bool,
+    /// Whether the text is filled in before anybody applies it, be it YAML already or not.
+    pub is_template: bool,
     /// Where the file is, `/` between folders, when `path` does not tell how near it is to others: printed paths may be
     /// relative for some and absolute for others.
     pub location: Option<String>,
@@ -102,6 +104,7 @@ impl Source {
             role,
             complete: false,
             is_built: false,
+            is_template: false,
             location: None,
             project: 0,
             lines: Lines::default(),

@@ -183,7 +183,7 @@ impl Before<'_> {
             let path = PathBuf::from(file);
             let origin = Origin::Text(text.clone(), Some(path.clone()));
             let project = difference.root.trim_end_matches('/').len();
-            inputs.push(Input { path: shown(&path, &here), origin, role: Role::Focus, project });
+            inputs.push(Input { project, ..Input::new(shown(&path, &here), origin, Role::Focus) });
         }
         inputs.retain(|input| settings.includes(&input.location()));
         let known: Vec<Option<SourceId>> = inputs.iter().map(|input| ids.get(&*input.location()).copied()).collect();

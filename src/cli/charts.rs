@@ -152,7 +152,9 @@ impl Charts {
             Planned { layout, given, config }
         };
         let runs = runs.into_iter().map(planned).collect();
-        Plan { helm: self.helm.clone(), runs, ids, keeps: self.keeps, here: self.here.clone(), texts, unknown }
+        let is_for_openshift = || files.clone().any(File::is_for_openshift);
+        let helm = self.helm.clone().map(|helm| if is_for_openshift() { Arc::new(helm.for_openshift()) } else { helm });
+        Plan { helm, runs, ids, keeps: self.keeps, here: self.here.clone(), texts, unknown }
     }
 
     /// Reads the folders of those charts again that have a say in one of some files: they have changed.

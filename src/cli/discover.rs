@@ -61,17 +61,25 @@ pub(super) struct Input {
     pub(super) role: Role,
     /// How many bytes of its location lead to the folder of its project; see [`crate::Source::project`].
     pub(super) project: usize,
+    /// Whether its name says that it is a template, and nobody has asked for it by that name.
+    pub(super) is_template: bool,
 }
 
 impl Input {
+    pub(super) fn new(path: String, origin: Origin, role: Role) -> Self {
+        Self { path, origin, role, project: 0, is_template: false }
+    }
+
     pub(super) fn of_file(file: PathBuf, role: Role, here: &Path) -> Self {
-        Self { path: shown(&file, here), origin: Origin::File(file), role, project: 0 }
+        Self::new(shown(&file, here), Origin::File(file), role)
     }
 
     /// Sorts by path, and what takes precedence first.
     fn by_path(a: &Self, b: &Self) -> Ordering {
         let in_order = a.path.cmp(&b.path).then_with(|| a.origin.cmp(&b.origin));
-        in_order.then_with(|| (a.role == Role::Context).cmp(&(b.role == Role::Context)))
+        in_order
+            .then_with(|| (a.role == Role::Context).cmp(&(b.role == Role::Context)))
+            .then(a.is_template.cmp(&b.is_template))
     }
 
     /// Where the file is, or would be.
@@ -191,11 +199,18 @@ pub(super) fn look(folders: &[PathBuf], withheld: &Withheld, path: &str) -> Beyo
         Ok(metadata) if metadata.is_dir() => {
             linked().map_or(Beyond::Folder, |real| Beyond::Linked(slashes(&real).into_owned()))
         }
-        Ok(_) if is_script(&slashes(path)) => beside::read(path).map_or(Beyond::File, Beyond::Script),
+        Ok(_) if is_script(&slashes(path)) || holds_settings(name(path)) => {
+            beside::read(path).map_or(Beyond::File, Beyond::Script)
+        }
         Ok(_) => Beyond::File,
         Err(_) if withheld.has(path) => Beyond::Withheld,
         Err(_) => Beyond::Nothing,
     }
+}
+
+/// Whether a file may tell a program how long it has to stop.
+fn holds_settings(name: &str) -> bool {
+    [".env", ".properties"].iter().any(|ending| name.ends_with(ending))
 }
 
 struct Search {
@@ -232,7 +247,7 @@ impl Search {
         let path = filename.as_ref().map_or_else(|| STDIN.to_owned(), |path| shown(path, &self.here));
         self.found.tops.extend(filename.clone());
         let project = filename.as_deref().and_then(Path::parent).and_then(context_of);
-        self.found.inputs.push(Input { path, origin: Origin::Text(bytes, filename), role: Role::Focus, project: 0 });
+        self.found.inputs.push(Input::new(path, Origin::Text(bytes, filename), Role::Focus));
         Ok(project)
     }
 
@@ -253,7 +268,7 @@ impl Search {
         if !metadata.is_file() {
             let origin = Origin::Pipe(path.to_owned());
             let path = path.to_string_lossy().into_owned();
-            self.found.inputs.push(Input { path, origin, role: Role::Focus, project: 0 });
+            self.found.inputs.push(Input::new(path, origin, Role::Focus));
             return None;
         }
         let file = physical(path.to_owned());
@@ -284,6 +299,7 @@ impl Search {
                 Seen::Folder(folder) => part.found.configurations.extend(configuration_in(folder)),
                 Seen::File(file) if chosen.contains(&file) => part.found.add(Input::of_file(file, Role::Focus, here)),
                 Seen::File(file) => part.found.add(Input::of_file(file, role, here)),
+                Seen::Template(file) => part.found.add(Input { is_template: true, ..Input::of_file(file, role, here) }),
                 Seen::Beside(file) => part.found.beside.push(file),
                 Seen::Unreadable(error) => {
                     let (path, error) = walk_error(&error);
@@ -380,6 +396,8 @@ enum Seen<'w> {
     Folder(&'w Path),
     /// The physical path of what may be a manifest.
     File(PathBuf),
+    /// What may be a manifest once it is filled in.
+    Template(PathBuf),
     /// What images are made with.
     Beside(PathBuf),
     /// What could not be looked at.
@@ -435,6 +453,8 @@ fn see_entry(entry: DirEntry, counts: &dyn Fn(&Path) -> bool, see: &mut impl FnM
         let name = name(entry.path());
         if kind.is_file() && (is_script(name) || is_dockerfile(name)) && counts(entry.path()) {
             see(Seen::Beside(entry.into_path()));
+        } else if kind.is_file() && is_named_like_a_template(name) && counts(entry.path()) {
+            see(Seen::Template(entry.into_path()));
         }
     } else if !counts(entry.path()) {
         // Nobody asked for it.
@@ -464,6 +484,17 @@ pub(super) fn is_named_like_a_manifest(path: &Path) -> bool {
     [".yaml", ".yml", ".json"].iter().any(has_extension)
         || str::from_utf8(name).is_ok_and(is_kustomization)
         || name.ends_with(b".gotmpl") && is_helmfile(&slashes(path))
+}
+
+/// Whether a file is called as templates of manifests are: `web.yaml.j2`, `web.tmpl`. Helm's `_helpers.tpl` is none.
+fn is_named_like_a_template(name: &str) -> bool {
+    let Some((stem, ending)) = name.rsplit_once('.') else { return false };
+    let is_of_yaml = [".yaml", ".yml"].iter().any(|extension| stem.ends_with(extension));
+    match ending {
+        "erb" | "gotmpl" | "j2" | "jinja" | "jinja2" | "template" => is_of_yaml,
+        "tmpl" | "tpl" => is_of_yaml || !stem.contains('.') && !stem.starts_with('_'),
+        _ => false,
+    }
 }
 
 /// The nearest folder, from this one upwards, in which a project begins.

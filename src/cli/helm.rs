@@ -28,12 +28,15 @@ const OUTPUT: u64 = 64 * 1024 * 1024;
 const COMPLAINTS: u64 = 64 * 1024;
 
 /// A Helm that was found on this machine.
+#[derive(Clone)]
 pub(super) struct Helm {
     program: PathBuf,
     /// An empty folder, made when it is needed: Helm finds no settings, plugins or repositories there.
     home: Arc<OnceLock<Option<Scratch>>>,
     /// What ends it before its time.
     stop: Option<Arc<AtomicBool>>,
+    /// Whether charts are told that they are for OpenShift.
+    is_for_openshift: bool,
 }
 
 /// Why a chart was not rendered.
@@ -60,12 +63,22 @@ impl Helm {
                 .map(|folder| folder.join(format!("helm{}", std::env::consts::EXE_SUFFIX)))
                 .find(|file| file.is_absolute() && file.is_file())?,
         };
-        Some(Self { program, home: Arc::default(), stop: None })
+        Some(Self { program, home: Arc::default(), stop: None, is_for_openshift: false })
     }
 
     /// The same, which ends when a flag is set.
     pub(super) fn stopped_by(&self, stop: Arc<AtomicBool>) -> Self {
-        Self { program: self.program.clone(), home: Arc::clone(&self.home), stop: Some(stop) }
+        Self { stop: Some(stop), ..self.clone() }
+    }
+
+    /// The same, which tells charts that they are for OpenShift.
+    pub(super) fn for_openshift(&self) -> Self {
+        Self { is_for_openshift: true, ..self.clone() }
+    }
+
+    /// The API versions that charts are told of beside those of Kubernetes. By this one they leave out the ids of users.
+    pub(super) fn more_versions(&self) -> Option<&'static str> {
+        self.is_for_openshift.then_some("security.openshift.io/v1")
     }
 
     /// The program.
@@ -91,6 +104,7 @@ impl Helm {
         command.args(["--namespace", NAMESPACE, "--skip-tests", "--kube-version"]).arg(format!("{version}.0"));
         // Without a cluster, Helm knows versions, and no kinds in them: `.Capabilities.APIVersions.Has "batch/v1/CronJob"`.
         command.arg("--api-versions").arg(served_in(version.minor).collect::<Vec<_>>().join(","));
+        command.args(self.more_versions().into_iter().flat_map(|version| ["--api-versions", version]));
         for file in values {
             command.args([OsStr::new("-f"), file.as_os_str()]);
         }
@@ -187,10 +201,20 @@ fn said(complaints: &str) -> String {
         let fault = complaints.lines().find_map(|line| line.trim().strip_prefix("- "));
         return format!("values that fit its schema: {}", fault.unwrap_or("see `helm lint`"));
     }
-    let said = complaints.lines().map(str::trim).rfind(is_news);
-    let said = said.unwrap_or("it failed without a word");
-    said.strip_prefix("Error: ").unwrap_or(said).to_owned()
+    let mut lines: Vec<&str> = complaints.lines().map(str::trim).filter(is_news).collect();
+    let first = lines.iter().rposition(|line| line.starts_with(ERROR));
+    lines.drain(..first.unwrap_or(lines.len().saturating_sub(1)));
+    // Helm 4 gives lines of their own to what Helm 3 says in one.
+    let is_trace = lines.get(1).is_some_and(|line| line.starts_with("executing "));
+    let said = lines.join(" ");
+    match said.strip_prefix(ERROR).unwrap_or(&said) {
+        "" => "it failed without a word".to_owned(),
+        said if is_trace => format!("template: {}", said.replace(" executing \"", ": executing \"")),
+        said => said.to_owned(),
+    }
 }
+
+const ERROR: &str = "Error: ";
 
 /// A private folder that is gone when it is no longer used, also when the program is interrupted.
 pub(super) struct Scratch(tempfile::TempDir);
@@ -240,5 +264,16 @@ mod tests {
                           '/host': got null, want string\n";
         assert_eq!(said(complaints), "values that fit its schema: at '/host': got null, want string");
         assert_eq!(said(""), "it failed without a word");
+    }
+
+    #[test]
+    fn a_sentence_of_several_lines_keeps_its_place() {
+        let complaints = "Error: q/templates/a.yaml:2:13\n  executing \"q/templates/a.yaml\" at <.Values.a.b>:\n    nil \
+                          pointer\n\nUse --debug flag to render out invalid YAML\n";
+        let as_helm_3 =
+            "template: q/templates/a.yaml:2:13: executing \"q/templates/a.yaml\" at <.Values.a.b>: nil pointer";
+        assert_eq!(said(complaints), as_helm_3);
+        let complaints = "Error: execution error at (q/templates/a.yaml:2:6): set host,\nplease\n";
+        assert_eq!(said(complaints), "execution error at (q/templates/a.yaml:2:6): set host, please");
     }
 }

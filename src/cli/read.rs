@@ -130,7 +130,7 @@ fn parts(inputs: &[Input]) -> HashSet<String> {
 }
 
 fn read_one(id: SourceId, input: Input, texts: Texts, parts: &HashSet<String>) -> (File, Option<Unreadable>) {
-    let Input { path, origin, role, project } = input;
+    let Input { path, origin, role, project, is_template } = input;
     let mut spare = SPARE.take();
     let mut read = |file: &Path| read_file(file, std::mem::take(&mut spare).into_bytes());
     let (bytes, file) = match origin {
@@ -145,7 +145,7 @@ fn read_one(id: SourceId, input: Input, texts: Texts, parts: &HashSet<String>) -
     bytes.truncate(LONGEST);
     let mut source = Source::new(path, bytes, role);
     source.location = file.map(|file| slashes(&file).into_owned()).filter(|location| *location != source.path);
-    source.project = project;
+    (source.project, source.is_template) = (project, is_template);
     let is_part = |source: &Source| !parts.is_empty() && parts.contains(source.location());
     let file = match texts {
         Texts::Shown if is_part(&source) => lint::read_whole(id, source, &mut spare),

@@ -90,7 +90,9 @@ pub fn read_leaving_with(id: SourceId, mut source: Source, spare: &mut String, j
 fn read_text(id: SourceId, source: Source, text: &str, join: Join<'_>) -> (File, Vec<Range<u32>>) {
     let mut file = File { length: to_u32(text.len()), ..File::unread(id, source) };
     let (mut all, mut documents) = (Vec::new(), Vec::new());
-    if let Some(fault) = file.source.encoding {
+    if file.source.is_template {
+        file.note_templates(id, text);
+    } else if let Some(fault) = file.source.encoding {
         file.refuse_encoding(id, text, fault);
     } else if file.source.path == STDIN && classify::is_table(text) {
         file.refuse_table(id, text);
@@ -147,7 +149,7 @@ fn read_item(
     }
     let mut problems = Vec::new();
     let objects = model::read_item(item, list, number, &mut problems);
-    problems.extend(duplicates::problems(tree, duplicates::ReadAs::Manifest));
+    duplicates::add(tree, duplicates::ReadAs::Manifest, &mut problems);
     Some((objects, problems))
 }
 
@@ -254,6 +256,11 @@ impl File {
     pub fn keep_text(&mut self, text: String) {
         self.length = to_u32(text.len());
         self.source.text = text;
+    }
+
+    /// Whether it has an object that only OpenShift knows.
+    pub(crate) fn is_for_openshift(&self) -> bool {
+        self.objects.iter().any(|object| object.group().ends_with(".openshift.io"))
     }
 
     /// The comments and annotations in it that keep findings quiet.
@@ -536,6 +543,17 @@ impl File {
             span,
             document: number,
         });
+    }
+
+    /// Notes what the documents of a template will be.
+    fn note_templates(&mut self, id: SourceId, text: &str) {
+        for (number, range) in (0..).zip(yaml::documents(text)) {
+            let document = text.get(range.start as usize..range.end as usize).unwrap_or("");
+            if classify::is_meant_as_manifest(document) {
+                self.trouble.get_or_insert((range.start, Reason::Template));
+                self.note_template(id, document, &range, number);
+            }
+        }
     }
 
     fn refuse_document(&mut self, text: &str, document: &str, range: &Range<u32>, number: u32, error: SyntaxError) {

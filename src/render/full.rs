@@ -11,7 +11,7 @@ use super::{notes, snippet, summary, text, timeline};
 use crate::finding::{Event, Fix, Phase, Timeline};
 use crate::join::Join;
 use crate::repair::Applicability;
-use crate::report::{Diagnostic, NotAnalysed, Report};
+use crate::report::{Diagnostic, Needed, NotAnalysed, Report};
 use crate::source::STDIN;
 
 /// What need not be drawn again.
@@ -162,6 +162,9 @@ fn write_not_analysed(report: &Report, style: &Style, out: &mut dyn Write) -> io
         return Ok(());
     }
     writeln!(out, "{}", style.paint(Ink::Strong, "not analysed"))?;
+    for Needed { path, line, needs } in notes::refused_charts(report).take(LISTED) {
+        writeln!(out, "  {}", text::flat(&format!("{path}:{line}: the chart lacks something: {needs}")))?;
+    }
     for NotAnalysed { path, line, reason } in left.iter().take(LISTED) {
         let why = notes::why(*reason);
         writeln!(out, "  {}:{line}: {why}", text::flat(path))?;

@@ -233,6 +233,7 @@ impl Run<'_> {
         let mut all = Ingredients::new(self.helm.program());
         all.add(self.layout.contents());
         all.add(name);
+        all.add(self.helm.more_versions().unwrap_or_default());
         all.add(self.given.release.as_deref().unwrap_or_default());
         all.add(self.config.to_string());
         all.add(files.iter().map(|file| u8::from(file.is_some())).collect::<Vec<u8>>());

@@ -202,7 +202,7 @@ impl World {
         }
         let role = self.role(path);
         let input =
-            Input { path: path.to_owned(), origin: Origin::File(file), role, project: self.project_above(path) };
+            Input { project: self.project_above(path), ..Input::new(path.to_owned(), Origin::File(file), role) };
         let id = self.workspace.claim(path);
         let (files, unreadable) = read::read_numbered(vec![input], |_| id, Texts::Whole, &Progress::start(true));
         for file in files {

@@ -6,6 +6,7 @@ use std::io::{self, Write};
 use super::Asked;
 use crate::cluster::{Purpose, is_kustomization};
 use crate::finding::Severity;
+use crate::render::notes::{is_without_helm, refused_charts};
 use crate::render::style::{Ink, Style};
 use crate::render::{full, notes, text};
 use crate::report::{Needed, NotAnalysed, Reason, Release, Report};
@@ -82,14 +83,9 @@ fn charts(report: &Report) -> Option<String> {
     Some(format!("{}, which Helm renders: {}", count(charts.len(), "chart"), piped(&format!("helm template {first}"))))
 }
 
-fn is_without_helm(open: &Needed) -> bool {
-    open.path.ends_with("Chart.yaml") && open.needs == "Helm"
-}
-
 /// Charts that Helm refuses as they are, or whose values only their controller has.
 fn incomplete(report: &Report) -> Option<String> {
-    let is_wanted = |open: &&Needed| !is_kustomization(&open.path) && !is_without_helm(open);
-    let mut open: Vec<&Needed> = report.coverage.open.iter().filter(is_wanted).collect();
+    let mut open: Vec<&Needed> = refused_charts(report).collect();
     // What Helm refuses can be helped; what only a controller knows comes last.
     open.sort_by_key(|open| open.needs.contains(", for its values in "));
     let Needed { path, line, needs } = open.first()?;
