@@ -5,6 +5,7 @@
 # images      last parts of image names; with a slash, the last two
 # servers     the programs; where a manifest writes a command, one of them or the image's own start script is in it
 # folders     where the images keep their data: a volume is mounted there, above or below
+# port        where it listens, if that and a volume in one of these folders tell it under any name of its image
 # bitnami     those of them that Bitnami's images use, where these use no others. Only Bitnami's have folders in `/bitnami`.
 #             Source: bitnami/containers, `rootfs/opt/bitnami/scripts/*-env.sh`
 # own_volume  a folder that the official image declares as a volume: containerd keeps the data there, and not on what is mounted
@@ -21,17 +22,20 @@
 
 - name: PostgreSQL
   images: [postgres, postgresql, postgis, timescaledb, timescaledb-ha, pgvector, postgresql-repmgr]
-  servers: [postgres, postmaster, pg_ctl]
+  servers: [postgres, postmaster, pg_ctl, run-postgresql]
+  port: 5432
   folders: [/var/lib/postgresql, /var/lib/pgsql, /bitnami/postgresql]
   bitnami: [/bitnami/postgresql]
   own_volume: {folder: /var/lib/postgresql/data, before: 18}
   variables: [PGDATA]
+  flags: [-D]
   without: [psql, pg_dump, pg_dumpall, pg_basebackup, pg_isready, pgbench]
   source: https://github.com/helm/charts/pull/6343
 
 - name: MySQL
   images: [mysql, mysql-server, percona, percona-server]
-  servers: [mysqld, mysqld_safe]
+  servers: [mysqld, mysqld_safe, run-mysqld]
+  port: 3306
   folders: [/var/lib/mysql, /bitnami/mysql]
   bitnami: [/bitnami/mysql]
   flags: [--datadir]
@@ -41,7 +45,7 @@
 
 - name: MariaDB
   images: [mariadb]
-  servers: [mariadbd, mariadbd-safe, mysqld, mysqld_safe]
+  servers: [mariadbd, mariadbd-safe, mysqld, mysqld_safe, run-mysqld]
   folders: [/var/lib/mysql, /bitnami/mariadb]
   bitnami: [/bitnami/mariadb]
   flags: [--datadir]
@@ -52,6 +56,7 @@
 - name: MongoDB
   images: [mongo, mongodb, mongodb-community-server, mongodb-enterprise-server, percona-server-mongodb]
   servers: [mongod]
+  port: 27017
   folders: [/data/db, /bitnami/mongodb]
   bitnami: [/bitnami/mongodb]
   own_volume: {folder: /data/db}

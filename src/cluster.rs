@@ -161,6 +161,8 @@ pub struct Cluster<'o> {
     above: Above,
     /// How Argo CD is told to apply the folders of the project.
     syncs: Vec<ArgoSync>,
+    /// Those that are certainly meant for a workload.
+    own_syncs: HashMap<u32, Vec<ArgoSync>>,
     /// Made when first asked for, as these are.
     workloads_by_folder: OnceLock<ByFolder>,
     workloads_by_file: OnceLock<HashMap<SourceId, Vec<u32>>>,
@@ -297,6 +299,7 @@ impl<'o> Cluster<'o> {
             awaits_values: false,
             above: Above::default(),
             syncs: Vec::new(),
+            own_syncs: HashMap::default(),
             monitors: OnceLock::new(),
             from_localhost: OnceLock::new(),
             kustomizations: OnceLock::new(),

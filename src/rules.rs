@@ -623,7 +623,7 @@ pub static RULES: &[Rule] = &[
         id: "no-rollback-history",
         summary: "No old revision is kept, so an update cannot be rolled back",
         group: Group::Rollout,
-        severity: Severity::Warning,
+        severity: Severity::Info,
         enabled: true,
         fix: Some(Applicability::Safe),
         since: "0.1.0",

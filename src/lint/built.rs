@@ -13,7 +13,7 @@ use foldhash::HashMap;
 
 use super::project::reach::Reported;
 use super::project::{Found, Group, RUNS_LAST, Step, run, weigh};
-use super::worlds::orders::keep_built;
+use super::worlds::orders::{keep_built, syncs_built};
 use super::worlds::world::World;
 use super::worlds::{Worlds, flux};
 use super::{File, Project, locate};
@@ -142,8 +142,12 @@ impl Project<'_> {
                 let files = above.into_iter().flatten().filter_map(|id| self.file(id));
                 project.cluster.expect(&files.flat_map(|file| &file.objects).collect::<Vec<_>>());
             }
-            let keep = |object: &Object| alike.iter().all(|world| keep_built(&worlds.appliers, world, object));
+            let is_looked_up = alike.iter().all(|world| self.looks_up_scale(world));
+            let keep =
+                |object: &Object| is_looked_up || alike.iter().all(|world| keep_built(&worlds.appliers, world, object));
             project.cluster.leave_scales(keep);
+            let syncs: Vec<_> = alike.iter().flat_map(|world| syncs_built(&worlds.appliers, world)).collect();
+            project.cluster.sync_as(|_| syncs.clone());
         }
         let carriers: Vec<Carrier<'_>> = alike.iter().map(|world| Carrier { project: self, world }).collect();
         // What a chart's values decide is anywhere in what it prints.
@@ -193,6 +197,14 @@ impl Project<'_> {
             }
         }
         instances
+    }
+
+    /// Whether a chart asks the cluster how many replicas there are, to write that number.
+    fn looks_up_scale(&self, world: &World) -> bool {
+        const SCALED: [&str; 3] = ["\"HorizontalPodAutoscaler\"", "\"Deployment\"", "\"StatefulSet\""];
+        let asks = |line: &str| line.contains("lookup ") && SCALED.iter().any(|kind| line.contains(kind));
+        let mut texts = world.rendering.templates.iter().filter_map(|id| self.file(*id)?.whole_text());
+        texts.any(|text| text.contains("lookup ") && text.contains("eplicas") && text.lines().any(asks))
     }
 }
 

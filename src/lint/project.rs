@@ -4,6 +4,7 @@ mod copies;
 pub(super) mod ended;
 mod filled;
 mod forgotten;
+mod frozen;
 mod generated;
 mod intent;
 mod live;
@@ -18,9 +19,9 @@ use std::sync::Arc;
 use super::built::Instance;
 use super::built::evidence::Evidence;
 use super::coverage::coverage;
-use super::file::origin;
+use super::file::{duplicates, origin};
 use super::worlds::around::Surroundings;
-use super::worlds::orders::keep_written;
+use super::worlds::orders::{keep_written, syncs_written};
 use super::worlds::paths::folder_of;
 use super::worlds::world::World;
 use super::worlds::{Fate, Worlds, flux};
@@ -148,6 +149,7 @@ impl<'f> Project<'f> {
                 by_id.get(object.span.source.0 as usize)?.map(|file| folder_of(file.source.location()))
             };
             cluster.leave_scales(|object| folder(object).is_some_and(|folder| keep_written(appliers, folder, object)));
+            cluster.sync_as(|object| folder(object).map_or_else(Vec::new, |folder| syncs_written(appliers, folder)));
         }
         Self {
             files: by_id,
@@ -264,6 +266,7 @@ impl<'f> Project<'f> {
         diagnostics.extend(self.finish_built(built));
         intent::settle(&mut diagnostics, |id| self.file(id));
         copies::settle(&mut diagnostics, &self.files);
+        frozen::settle(&mut diagnostics, &self.files);
         if let Some((repositories, _)) = &self.repositories {
             filled::settle(&mut diagnostics, repositories, &self.files);
         }
@@ -383,7 +386,7 @@ pub(super) fn problems_of<'f>(file: &'f File, worlds: Option<&Worlds>) -> impl I
         None | Some(Fate::Part | Fate::Forgotten) => true,
         Some(Fate::Built) => {
             use ProblemKind::{DuplicateKey, Gone, RepeatedKey, Syntax};
-            matches!(problem.kind, Syntax | DuplicateKey | RepeatedKey | Gone { .. })
+            matches!(problem.kind, Syntax | DuplicateKey | RepeatedKey | Gone { .. }) && !duplicates::is_merged(problem)
         }
         Some(Fate::LeftOut) => false,
     })

@@ -33,7 +33,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         )
         .label(label)
         .because(target.place, "the load balancer's targets are the pods themselves")
-        .help(format!("{}; more is safer, as nothing limits that time", cluster.longer_delay_advice(container, least)))
+        .help(format!("{}; more is safer, as the load balancer may take longer", cluster.longer_delay_advice(container, least)))
         .repair(cluster.lengthen_delay(container, least))
         .about(container.subject());
         finding.timeline = cluster.timeline(container);

@@ -13,7 +13,9 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
     }
     let direct: Vec<_> = cluster
         .all_workloads()
-        .filter(|workload| !cluster.has_readiness_gate(*workload))
+        .filter(|workload| {
+            !cluster.has_readiness_gate(*workload) && !(workload.is_replicated() && cluster.is_never_two(*workload))
+        })
         .filter_map(|workload| Some((workload, cluster.direct_targets(workload).find(|target| target.aws)?)))
         .collect();
     for namespace in cluster.namespaces() {
@@ -43,7 +45,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         .label(format!("no `{due}: enabled`"))
         .because(target.place, "the load balancer's targets are the pods themselves")
         .help(format!(
-            "label the namespace with `{due}: enabled`, once the load balancer finds these pods healthy: others then never get Ready"
+            "label the namespace with `{due}: enabled`, if the load balancer's health check passes today: a pod that fails it then never gets Ready"
         ))
         .repair(namespace.object.metadata.block.as_ref().map(|metadata| {
             Repair::risky(format!("label the namespace with `{due}: enabled`"))

@@ -8,7 +8,10 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         out.push(
             Finding::at(
                 limit.place(),
-                format!("{} keeps no old revision, so a broken update cannot be rolled back", workload.title()),
+                format!(
+                    "{} keeps no old revision, so `kubectl rollout undo` cannot take back a broken update",
+                    workload.title()
+                ),
             )
             .label("nothing to go back to")
             .help("remove the line: 10 revisions are the default")

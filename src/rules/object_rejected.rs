@@ -1,10 +1,15 @@
 use crate::cluster::{Cluster, Rejection, WorkloadRef, select_new};
-use crate::finding::Finding;
+use crate::finding::{Finding, Severity};
 use crate::model::{Actions, Spanned};
 
 pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
     for workload in cluster.workloads() {
-        out.extend(cluster.rejections(workload).iter().map(|rejection| finding(workload, rejection)));
+        out.extend(cluster.rejections(workload).iter().map(|rejection| match rejection {
+            Rejection::Name(name) if cluster.is_name_to_give(name) => {
+                finding(workload, rejection).severity(Severity::Info)
+            }
+            _ => finding(workload, rejection),
+        }));
     }
     for (object, name) in cluster.rejected_names() {
         let refused = format!("the API server refuses {}", object.title());
@@ -56,7 +61,7 @@ fn finding(workload: WorkloadRef<'_>, rejection: &Rejection<'_>) -> Finding {
         Rejection::Actions(container, name, place, actions) => {
             let name = format!("`{name}` of container `{}`", container.name());
             if *actions == Actions::None {
-                Finding::at(*place, format!("{refused}: {name} says nothing to do"))
+                Finding::at(*place, format!("{refused}: {name} has no action"))
                     .label("no action")
                     .help("add `exec` or `httpGet`, or remove the block")
             } else {
@@ -144,7 +149,6 @@ fn finding(workload: WorkloadRef<'_>, rejection: &Rejection<'_>) -> Finding {
 }
 
 fn misnamed(refused: &str, name: &Spanned<String>) -> Finding {
-    let message =
-        format!("{refused}: `{}` is no name: these have small letters, digits and dashes between them", name.value);
+    let message = format!("{refused}: `{}` is no valid name, which takes small letters, digits and dashes", name.value);
     Finding::at(name.span, message).label("no valid name").help("write another name, wherever it is used")
 }

@@ -16,7 +16,9 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
             || budget.blocks_always() && budget.selects(),
             |numbers| numbers.expected >= 1 && numbers.allowed == 0,
         );
-        if blocks {
+        if blocks && cluster.is_for_jobs_elsewhere(budget) {
+            out.push(of_jobs(budget, field, amount));
+        } else if blocks {
             out.push(report(cluster, budget, field, amount, numbers.as_ref()));
         } else if let Some(Moment { healthy, desired, expected }) = cluster.blocks_now(budget) {
             // Where enough are healthy, it may be over as soon as the last one is, as in any update.
@@ -38,6 +40,19 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
             );
         }
     }
+}
+
+/// Jobs end, and somebody may want them to be left alone until then.
+fn of_jobs(budget: Of<'_, Budget>, field: &str, amount: &Spanned<Amount>) -> Finding {
+    let (title, amount, place) = (budget.title(), &amount.value, amount.place());
+    let message = format!(
+        "{title} allows no eviction: `{field}: {amount}` leaves none to spare, so a drain waits as long as one of its pods runs"
+    );
+    Finding::at(place, message)
+        .label("0 disruptions allowed")
+        .help("write `maxUnavailable: 1`, unless its pods are those of jobs that are to finish")
+        .severity(Severity::Warning)
+        .about(budget.subject())
 }
 
 fn report(
@@ -112,6 +127,10 @@ fn report(
         });
     let sometimes = (autoscaled || only_at_minimum) && !budget.blocks_always();
     let on_demand = numbers.matched.iter().all(starts_on_demand);
+    let vetoes: Option<Vec<_>> = numbers.matched.iter().map(|matched| cluster.drain_veto(matched.workload)).collect();
+    if let Some(veto) = vetoes.as_ref().and_then(|vetoes| vetoes.first()) {
+        return finding.because(veto.annotation.place(), "its pods are meant to stay").severity(Severity::Info);
+    }
     if sometimes || deliberate || on_demand { finding.severity(Severity::Warning) } else { finding }
 }
 

@@ -40,13 +40,16 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
             out.push(finding);
         } else if let Some(workload) = cluster.namesake_of(budget) {
             let pods = workload.title();
-            out.push(
-                Finding::at(place, format!("{title} guards nothing: the pods of {pods} have other labels"))
-                    .label("selects nothing")
-                    .because(workload.object.title(), "this is probably what it should guard")
-                    .help(format!("select by the labels that the selector of {pods} has"))
-                    .about(budget.subject()),
-            );
+            let finding = Finding::at(place, format!("{title} guards nothing: the pods of {pods} have other labels"))
+                .label("selects nothing")
+                .because(workload.object.title(), "this is probably what it should guard")
+                .help(format!("select by the labels that the selector of {pods} has"))
+                .about(budget.subject());
+            out.push(if cluster.would_keep_none_of(budget, workload) {
+                finding.severity(Severity::Info)
+            } else {
+                finding
+            });
         } else if cluster.neighbours_of(budget.object).next().is_some()
             && cluster.custom_resource_near(budget.object).is_none()
         {

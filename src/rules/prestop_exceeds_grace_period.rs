@@ -1,7 +1,7 @@
 use std::time::Duration;
 
 use crate::cluster::Cluster;
-use crate::finding::Finding;
+use crate::finding::{Finding, Severity};
 use crate::words::seconds;
 
 pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
@@ -42,6 +42,10 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
                 .help(format!("set `terminationGracePeriodSeconds: {enough}` in the pod's spec, or shorten the delay"))
                 .repair(cluster.raise_grace(container.workload, enough))
         };
+        // Who waits for ever and allows an hour wants the process to go on for all of that time.
+        if takes == Duration::MAX && grace.seconds >= 3600 {
+            finding = finding.severity(Severity::Info);
+        }
         finding.timeline = cluster.timeline(container);
         out.push(finding);
     }

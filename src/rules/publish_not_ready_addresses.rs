@@ -39,7 +39,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         let outside = !cluster.is_inside(service);
         // What it selects is not here: a leader by a label that only exists at run time, perhaps.
         let elsewhere = cluster.workloads_of_service(service).next().is_none();
-        let harmless = elsewhere || cluster.has_to_be_reached_unready(service);
+        let harmless = elsewhere || cluster.is_only_scraped(service) || cluster.has_to_be_reached_unready(service);
         let severity = if by == PublishedBy::Annotation || harmless || service.serves_peers() && !outside {
             Some(Severity::Info)
         } else {

@@ -44,7 +44,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
 }
 
 /// `kubectl apply` takes away what it applied last time and does not find any more.
-const FORGET: &str = "remove `replicas`, after `kubectl apply edit-last-applied` has removed it there";
+const FORGET: &str = "remove `replicas`: first with `kubectl apply edit-last-applied`, then here";
 
 /// So does Helm, which compares a release with the one before.
 /// Source: helm `pkg/kube/client.go`, `createPatch`.

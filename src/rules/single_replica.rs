@@ -44,7 +44,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
                 match obstacle.need {
                     Need::Volume => finding,
                     // Each update stops it, as `Recreate` does.
-                    Need::Data if !cluster.keeps_data(workload) => finding,
+                    Need::Data if !cluster.keeps_data(workload) && cluster.reliance_on(workload).is_some() => finding,
                     _ if workload.is_stateful() => finding.severity(Severity::Info),
                     _ => finding.because(obstacle.place, obstacle.why).severity(Severity::Info),
                 }

@@ -19,13 +19,18 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
             if autoscaler.minimum().is_none_or(|minimum| minimum == 0) {
                 continue;
             }
-            Finding::at(
+            let finding = Finding::at(
                 place,
                 format!("{} has 0 replicas, and {} never scales up from 0", workload.title(), autoscaler.title()),
             )
-            .because(autoscaler.object.title(), "it takes 0 replicas as switched off")
-            .help("remove `replicas`, or set it to the autoscaler's minimum")
-            .repair(workload.remove_from_spec(Repair::risky("remove `replicas`"), "replicas"))
+            .because(autoscaler.object.title(), "it takes 0 replicas as switched off");
+            let help = "remove `replicas`, or set it to the autoscaler's minimum";
+            match cluster.may_run_twice(workload).obstacle() {
+                Some(obstacle) => finding.help(format!("{}, {help}", obstacle.condition())),
+                None => {
+                    finding.help(help).repair(workload.remove_from_spec(Repair::risky("remove `replicas`"), "replicas"))
+                }
+            }
         } else {
             let Some(exposure) = cluster.exposure_of(workload) else { continue };
             if cluster.has_running_peer(workload) {

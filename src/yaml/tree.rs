@@ -84,6 +84,12 @@ impl<'s> Tree<'s> {
         duplicate.values.map(|id| Node { tree: self, id, alias: None }.resolved())
     }
 
+    /// Whether what is written twice are the `annotations` in the `metadata` at the top.
+    pub(crate) fn repeats_own_annotations(&self, duplicate: &Duplicate) -> bool {
+        let annotations = self.root().get("metadata").and_then(|metadata| metadata.value.get("annotations"));
+        annotations.is_some_and(|annotations| annotations.key_span == duplicate.second)
+    }
+
     /// The place and the value that each repeated key has the first time, by the place of the key that wins.
     pub(crate) fn first_values(&self) -> BTreeMap<Span, (Span, Node<'_>)> {
         let mut first: BTreeMap<Span, Node<'_>> = BTreeMap::new();

@@ -281,6 +281,63 @@ const BLOCKING: &str = "apiVersion: policy/v1\nkind: PodDisruptionBudget\nmetada
                         spec: {maxUnavailable: 0, selector: {matchLabels: {app: tide}}}\n";
 
 #[test]
+fn an_overlay_sets_a_stop_time_in_a_file_of_variables() {
+    let shop = "apiVersion: apps/v1\nkind: Deployment\nmetadata: {name: tide}\nspec:\n  selector: {matchLabels: {app: tide}}\n  \
+                template:\n    metadata: {labels: {app: tide}}\n    spec:\n      containers:\n        \
+                - {name: tide, image: 'example/tide:1', command: [gunicorn], envFrom: [{configMapRef: {name: tide}}]}\n";
+    let recipe = "resources: [tide.yaml]\nconfigMapGenerator: [{name: tide, envs: [tide.env]}]\n";
+    for (seconds, rule) in [(90, "stop-time-exceeds-grace-period".into()), (10, serde_json::Value::Null)] {
+        let variables = format!("GUNICORN_CMD_ARGS=--graceful-timeout {seconds}\n");
+        let files = [("k8s/kustomization.yaml", recipe), ("k8s/tide.yaml", shop), ("k8s/tide.env", &variables)];
+        assert_eq!(first_finding("stop-time-exceeds-grace-period", &files)["rule"], rule);
+    }
+}
+
+#[test]
+fn a_template_by_its_name_may_make_the_pods_of_a_service() {
+    let service = "apiVersion: v1\nkind: Service\nmetadata: {name: tide}\nspec: {selector: {app: tide}}\n";
+    let workload = |name: &str| {
+        format!(
+            "apiVersion: apps/v1\nkind: Deployment\nmetadata:\n  name: {name}\nspec:\n  \
+             selector: {{matchLabels: {{app: {name}}}}}\n  template:\n    metadata: {{labels: {{app: {name}}}}}\n    \
+             spec: {{containers: [{{name: tide, image: 'example/tide:1'}}]}}\n"
+        )
+    };
+    let (template, other) = (workload("tide"), workload("tides"));
+    for (name, templates) in [("tide.yaml.j2", 1), ("tide.tmpl", 1), ("tide.txt", 0)] {
+        let folder =
+            project(&[("k8s/service.yaml", service), ("k8s/tides.yaml", &other), (&format!("k8s/{name}"), &template)]);
+        let (_, out, _) = run(&folder, &["--output-format", "full", "--select", "service-selects-nothing"]);
+        assert_eq!(out.matches("a template: render it").count(), templates, "{out}");
+        assert_eq!(out.contains("has no endpoints"), templates == 0, "{out}");
+    }
+}
+
+#[test]
+fn what_argo_cd_does_not_see_is_an_info() {
+    let order = "apiVersion: argoproj.io/v1alpha1\nkind: Application\nmetadata: {name: tide}\n\
+                 spec: {source: {repoURL: 'https://example.com/shop/shop', path: apps/tide}}\n";
+    let files = [
+        ("clusters/eu/tide.yaml", order),
+        ("apps/tide/kustomization.yaml", "resources: [service.yaml]\n"),
+        ("apps/tide/service.yaml", SERVICE),
+        ("apps/tide/budget.yaml", BLOCKING),
+    ];
+    let finding = first_finding("pdb-blocks-eviction", &files);
+    assert_eq!(finding["severity"], "info");
+    assert!(finding["message"].as_str().unwrap().ends_with("Argo CD does not apply this file"), "{finding}");
+}
+
+#[test]
+fn what_helm_printed_into_its_chart_is_an_info() {
+    let printed = format!("---\n# Source: tide/templates/budget.yaml\n{BLOCKING}");
+    for (file, severity) in [("tide/output.yaml", "info"), ("rendered/tide.yaml", "error")] {
+        let files = [("tide/Chart.yaml", "apiVersion: v2\nname: tide\nversion: 1.0.0\n"), (file, &printed)];
+        assert_eq!(first_finding("pdb-blocks-eviction", &files)["severity"], severity, "{file}");
+    }
+}
+
+#[test]
 fn a_missing_file_may_be_called_nearly_as_one_beside_it() {
     let help = |recipe: &str| {
         let files = [("k8s/kustomization.yaml", recipe), ("k8s/services.yaml", SERVICE), ("k8s/own.yaml", BLOCKING)];

@@ -150,6 +150,37 @@ fn argo_cd_needs_help_only_where_it_applies_on_the_server() {
 }
 
 #[test]
+fn the_options_of_one_application_say_nothing_of_another() {
+    let application = |name: &str, options: &str| {
+        format!(
+            "apiVersion: argoproj.io/v1alpha1\nkind: Application\nmetadata: {{name: {name}}}\nspec:\n  \
+             source: {{repoURL: 'https://example.com/shop/shop', path: {name}}}\n  \
+             syncPolicy: {{syncOptions: [{options}]}}\n---\n"
+        )
+    };
+    let database = |name: &str| {
+        format!(
+            "apiVersion: apps/v1\nkind: Deployment\nmetadata: {{name: {name}}}\nspec:\n  \
+             selector: {{matchLabels: {{app: {name}}}}}\n  template:\n    metadata: {{labels: {{app: {name}}}}}\n    \
+             spec: {{containers: [{{name: db, image: \"postgres:17\"}}]}}\n"
+        )
+    };
+    for is_built in [false, true] {
+        let applications = application("orders", "ServerSideApply=true") + &application("stock", "");
+        let mut files = vec![("applications.yaml".to_owned(), applications)];
+        for name in ["orders", "stock"] {
+            files.push((format!("{name}/db.yaml"), database(name)));
+            files.extend(is_built.then(|| (format!("{name}/kustomization.yaml"), "resources: [db.yaml]\n".to_owned())));
+        }
+        let report = lint(&files, &all_rules());
+        let found = report.diagnostics.iter().filter(|one| one.rule.id == "database-without-volume");
+        let patches: Vec<bool> =
+            found.map(|one| one.finding.help.as_ref().unwrap().contains("kubectl patch")).collect();
+        assert_eq!(patches, [true, false], "built: {is_built}");
+    }
+}
+
+#[test]
 fn every_rule_has_a_fixture() {
     let fixtures = names("fixtures/rules", ".yaml");
     let missing: Vec<_> = lameduck::rules::RULES

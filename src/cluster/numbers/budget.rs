@@ -78,8 +78,21 @@ impl Cluster<'_> {
             }
     }
 
+    /// Whether a budget selects no workload here, and its labels are those of pods that a program makes for a piece of work.
+    pub fn is_for_jobs_elsewhere(&self, budget: Of<'_, Budget>) -> bool {
+        const OF_WORK: &[&str] =
+            &["job", "jobs", "prow", "tekton", "workflow", "workflows", "runner", "spark", "batch"];
+        let labels = budget.body.selector.iter().flat_map(|selector| &selector.labels.entries);
+        let texts = labels.flat_map(|label| [Some(&label.key), label.value.known()]).flatten();
+        let mut words = texts.flat_map(|text| text.split(['-', '_', '.', '/']));
+        self.workloads_of_budget(budget).next().is_none() && words.any(|word| OF_WORK.contains(&word))
+    }
+
     /// Whether a budget would let all pods of a workload go at once, too, if it selected them: then it changes nothing.
     pub fn would_keep_none_of(&self, budget: Of<'_, Budget>, workload: WorkloadRef<'_>) -> bool {
+        if matches!(budget.limit(), Limit::MinAvailable(amount) if amount.value == Amount::Count(0)) {
+            return true;
+        }
         let pods = self.fixed_replicas(workload).filter(|_| !self.would_block_pods_of(budget, workload));
         pods.is_some_and(|pods| match budget.limit() {
             Limit::MinAvailable(amount) => resolve(&amount.value, pods, Round::Up) == Some(0),

@@ -68,7 +68,7 @@ impl Cluster<'_> {
     }
 
     /// From where volumes of a class can be reached, by its provisioner or, without the class, by its name.
-    fn reach_of(&self, class: Option<&str>) -> Reach {
+    pub(super) fn reach_of(&self, class: Option<&str>) -> Reach {
         let Some(class) = class else { return Reach::Everywhere };
         let mut others = self.lookup().named(class).iter().filter_map(|&id| self.object(id));
         let provisioner = others.find_map(|object| match &object.body {

@@ -7,6 +7,7 @@ use serde::Deserialize;
 
 use super::sibling::is_for_work;
 use crate::cluster::platform::data::{self, QUICK_STARTERS, holds};
+use crate::cluster::platform::image::{Image, stands_aside};
 use crate::cluster::relations::exposure::{is_port, probes};
 use crate::cluster::{Cluster, ContainerRef, Of};
 use crate::hook::{self, Handler, Variable};
@@ -67,6 +68,15 @@ impl Cluster<'_> {
         let program = || self.process_of(container).and_then(|process| process.entry.command.first());
         program().is_some_and(|program| is_quick(program.rsplit('/').next().unwrap_or(program)))
             || self.is_upon(container, is_quick)
+    }
+
+    /// Whether a container collects metrics or logs beside one that clients reach: a probe of it would take that one away.
+    pub fn only_looks_on(&self, container: ContainerRef<'_>) -> bool {
+        let looks_on = |container: ContainerRef<'_>| {
+            container.container.image().is_some_and(|image| stands_aside(Image::parse(image).name))
+        };
+        looks_on(container)
+            && self.containers(container.workload).any(|other| !looks_on(other) && self.is_exposed(other))
     }
 
     /// The container beside another one whose probes keep their pod from being Ready for so long that the other one has

@@ -361,7 +361,9 @@ impl Cluster<'_> {
         names.push((container.index, format!("`{}`", container.name())));
         names.sort();
         let plural = if names.len() == 1 { "" } else { "s" };
-        let names = names.into_iter().map(|(_, name)| name).collect::<Vec<_>>().join(" and ");
+        let names = names.into_iter().map(|(_, name)| name).collect::<Vec<_>>().join(", ");
+        let names =
+            names.rsplit_once(", ").map_or_else(|| names.clone(), |(first, last)| format!("{first} and {last}"));
         let grace = match self.short_grace(container, delay) {
             Some(enough) => format!(" and `terminationGracePeriodSeconds: {enough}` to the pod"),
             None => String::new(),

@@ -1,8 +1,7 @@
 //! What keeps a new pod from running beside an old one.
 
-use crate::cluster::platform::data::{NODE_LOCAL_CLASSES, holds};
 use crate::cluster::relations::select::{Match, matches};
-use crate::cluster::{Cluster, Feature, Need, Obstacle, Of, RolloutNumbers, StrategyKind, WorkloadRef};
+use crate::cluster::{Cluster, Feature, Need, Obstacle, Of, Reach, RolloutNumbers, StrategyKind, WorkloadRef};
 use crate::model::{Amount, Claim, Field, PersistentVolumeClaim, Spanned, Term, WorkloadKind};
 
 pub(in crate::cluster) const HOSTNAME: &str = "kubernetes.io/hostname";
@@ -66,7 +65,7 @@ impl Cluster<'_> {
     /// The storage class by which a StatefulSet's own claims are folders of one node each.
     pub fn node_local_claims<'c>(&self, workload: WorkloadRef<'c>) -> Option<&'c Spanned<String>> {
         let classes = workload.body.claim_classes.iter().filter_map(|class| class.set());
-        classes.into_iter().find(|class| holds(&NODE_LOCAL_CLASSES, class))
+        classes.into_iter().find(|class| self.reach_of(Some(&class.value)) == Reach::Node)
     }
 
     /// Whether a rolling update of a DaemonSet runs a second pod on a node.

@@ -2,9 +2,8 @@
 
 use std::collections::HashSet;
 
-use crate::cluster::platform::data::{NODE_LOCAL_CLASSES, holds};
 use crate::cluster::platform::stores::{Data, Store};
-use crate::cluster::{Cluster, ContainerRef, Distance, HeldClaim, Of, StrategyKind, WorkloadRef};
+use crate::cluster::{Cluster, Distance, HeldClaim, Of, Reach, StrategyKind, WorkloadRef};
 use crate::model::{
     Amount, Body, Object, PersistentVolume, PersistentVolumeClaim, Spanned, Storage, Volume, WorkloadKind,
 };
@@ -51,6 +50,8 @@ pub enum Need<'c> {
     Mode,
     /// Perhaps its data: a second one has others.
     Data,
+    /// Perhaps something else: its work, an address, a device that it mounts.
+    Other,
     /// Perhaps its turn: by its strategy the old pod stops first.
     Turn,
 }
@@ -58,7 +59,7 @@ pub enum Need<'c> {
 impl Need<'_> {
     /// Whether it is certain that a second pod waits or does harm.
     fn is_certain(&self) -> bool {
-        !matches!(self, Self::Volume | Self::Mode | Self::Data | Self::Turn)
+        !matches!(self, Self::Volume | Self::Mode | Self::Data | Self::Other | Self::Turn)
     }
 }
 
@@ -78,6 +79,11 @@ impl<'c> Obstacle<'c> {
         if let Need::HostPort(port) = self.need { Some(port) } else { None }
     }
 
+    /// Whether several pods may each have one of what it is about, so that they can be replaced one by one.
+    pub fn is_of_each_pod(&self) -> bool {
+        matches!(self.need, Need::HostPort(_) | Need::Device(_))
+    }
+
     /// Whether it is about a device that several pods can share where its plugin is told so, as it mostly is: a GPU of
     /// Intel's.
     pub fn is_mostly_shared(&self) -> bool {
@@ -91,7 +97,7 @@ impl<'c> Obstacle<'c> {
             Need::Folder(_) | Need::Data => "if its members copy their data",
             Need::Lead => "with leader election",
             Need::Volume | Need::Mode => "if several pods may write to its volume",
-            Need::Turn => "if two pods may run at once",
+            Need::Other | Need::Turn => "if two pods may run at once",
         }
     }
 }
@@ -105,9 +111,6 @@ pub(in crate::cluster) fn is_of_system(path: &str) -> bool {
         &["/dev", "/etc", "/lib", "/opt/cni", "/proc", "/run", "/sys", "/usr", "/var/log", "/var/run"];
     OF_THE_NODE.iter().any(|known| path.starts_with(known))
 }
-
-/// Flags by which controllers elect a leader, without dashes and in one spelling.
-const ELECTION: &[&str] = &["leaderelect", "enableleaderelection", "leaderelection", "leaderelectionenabled"];
 
 impl Cluster<'_> {
     /// Whether two pods of a workload may run at once. That several do is evidence enough against a mere perhaps.
@@ -146,12 +149,12 @@ impl Cluster<'_> {
             Obstacle { need: Need::Device(device), place: device.place(), why }
         }));
         let election = self.election_of(workload);
-        // What answers clients acts when it is asked, and may do so several times at once.
-        if let Some((false, place)) = election.filter(|_| self.exposure_of(workload).is_none()) {
-            let why = "it elects no leader, so two of them act at once".to_owned();
-            obstacles.push(Obstacle { need: Need::Lead, place, why });
-        }
         let perhaps = |need, place, why: &str| Obstacle { need, place, why: why.to_owned() };
+        if let Some((false, place)) = election {
+            // What answers clients may act only when it is asked, and do so several times at once.
+            let need = if self.exposure_of(workload).is_some() { Need::Other } else { Need::Lead };
+            obstacles.push(Obstacle { need, place, why: "it elects no leader, so two of them act at once".to_owned() });
+        }
         if let Some(place) = self.written_by_unknown(workload) {
             obstacles.push(perhaps(Need::Volume, place, "one pod writes to it"));
         }
@@ -165,6 +168,7 @@ impl Cluster<'_> {
             let why = format!("each {} server has data of its own", store.system);
             obstacles.push(Obstacle { need: Need::Data, place: store.container.title(), why });
         }
+        obstacles.extend(self.sign_of_one(workload).map(|(place, why)| perhaps(Need::Other, place, why)));
         if election.is_none()
             && let Some(place) = self.stops_first(workload)
         {
@@ -177,10 +181,10 @@ impl Cluster<'_> {
     pub fn shares_folder_with<'c>(&'c self, workload: WorkloadRef<'c>) -> Option<WorkloadRef<'c>> {
         let folder = |workload: WorkloadRef<'c>| {
             let store = self.store_of(workload)?;
-            let Data::Shared { volume, part } = store.data else { return None };
+            let Data::Shared { volume, part, below } = store.data else { return None };
             // Of several claims nobody knows here which one it is.
             let only = self.template_of(workload)?.spec.claims.len() == 1 && volume.storage == Storage::Claim;
-            only.then_some((store.system, part))
+            only.then_some((store.system, part, below))
         };
         let own = folder(workload)?;
         let claims = self.relations.claims.targets_of(workload.id).iter();
@@ -203,7 +207,8 @@ impl Cluster<'_> {
     /// its end, has other data, or took over long before.
     pub fn stands_alone(&self, workload: WorkloadRef<'_>) -> bool {
         let only = || self.is_only_pod(workload);
-        let alone = |obstacle: Obstacle<'_>| !matches!(obstacle.need, Need::Volume | Need::Mode | Need::Lead);
+        let alone =
+            |obstacle: Obstacle<'_>| !matches!(obstacle.need, Need::Volume | Need::Mode | Need::Lead | Need::Other);
         let apart = || self.may_run_twice(workload).obstacle().is_some_and(alone);
         workload.is_replicated() && only() && (self.stops_after_switch(workload) || apart())
     }
@@ -240,26 +245,6 @@ impl Cluster<'_> {
         devices.find(|device| is_scarce(&device.value)).or_else(|| spec.device_claims.first())
     }
 
-    /// Whether of several pods of a workload one leads, and the others wait.
-    pub fn elects_leader(&self, workload: WorkloadRef<'_>) -> bool {
-        self.election_of(workload).is_some_and(|(elects, _)| elects)
-    }
-
-    /// Whether a controller elects a leader, and where that is written; `None` where nothing tells.
-    fn election_of(&self, workload: WorkloadRef<'_>) -> Option<(bool, Span)> {
-        let told = self.containers(workload).find_map(|container| {
-            let lists = container.container.command.iter().chain(&container.container.args);
-            let mut words = lists.flat_map(|list| &list.value).filter_map(|word| word.set());
-            words.find_map(|word| {
-                let flag = word.value.strip_prefix('-')?;
-                let (name, value) = flag.split_once('=').unwrap_or((flag, "true"));
-                let name: String = name.chars().filter(char::is_ascii_alphabetic).collect();
-                ELECTION.contains(&name.to_ascii_lowercase().as_str()).then(|| (value != "false", word.place()))
-            })
-        });
-        told.or_else(|| self.containers(workload).find_map(|container| Some((false, by_scaffold(container)?))))
-    }
-
     /// A volume that a workload's pods write to, of which nobody here knows whether several may.
     fn written_by_unknown(&self, workload: WorkloadRef<'_>) -> Option<Span> {
         let spec = &self.template_of(workload)?.spec;
@@ -271,19 +256,20 @@ impl Cluster<'_> {
             claim.read_only.known() != Some(&true)
                 && !self.claims_of(workload).any(|(known, _)| known.name == claim.name)
         });
-        let folder = || {
+        let other = || {
             spec.volumes.iter().find(|volume| match &volume.storage {
                 Storage::HostPath(path) => !workload.is_per_node() && !is_of_system(path) && writes(volume),
+                Storage::Other => writes(volume),
                 _ => false,
             })
         };
-        foreign.map(|claim| claim.block.place()).or_else(|| folder().map(|volume| volume.place.place()))
+        foreign.map(|claim| claim.block.place()).or_else(|| other().map(|volume| volume.place.place()))
     }
 
     /// Whether the volume behind a claim is a folder of one node, where all pods of the claim run.
     pub(in crate::cluster) fn is_node_local(&self, claim: Of<'_, PersistentVolumeClaim>) -> bool {
-        let class = claim.storage_class.known();
-        class.is_some_and(|class| holds(&NODE_LOCAL_CLASSES, class)) || self.is_made_by_hand(claim)
+        self.reach_of(claim.storage_class.known().map(String::as_str)) == Reach::Node
+            || claim.volume.known().is_some_and(|name| self.node_volumes().names.contains(name))
     }
 
     /// Whether the volume behind a claim is a network's file system. No node holds it, so its access mode is a word only.
@@ -296,13 +282,6 @@ impl Cluster<'_> {
         let mut volumes = self.linked(&self.all.others, a_volume).filter(|volume| volume.of_network);
         claim.storage_class.known().is_some_and(is_one)
             || named.is_some_and(|name| volumes.any(|volume| volume.object.name() == name))
-    }
-
-    /// Whether a claim asks for a volume of a node that is among the manifests: by its name, or by a class of its own.
-    fn is_made_by_hand(&self, claim: Of<'_, PersistentVolumeClaim>) -> bool {
-        let made = self.node_volumes();
-        claim.volume.known().is_some_and(|name| made.names.contains(name))
-            || claim.storage_class.known().is_some_and(|class| made.classes.contains(class))
     }
 
     /// The volumes of nodes that are among the manifests.
@@ -329,17 +308,6 @@ pub(in crate::cluster) struct NodeVolumes {
     names: HashSet<String>,
     /// The storage classes by which claims ask for them.
     pub(in crate::cluster) classes: HashSet<String>,
-}
-
-/// Where a container runs a `manager` that was made by kubebuilder, whose flag for an election is off by default, and that
-/// has its other flags. Source: kubebuilder `testdata/project-v4/cmd/main.go`.
-fn by_scaffold(container: ContainerRef<'_>) -> Option<Span> {
-    let words: Vec<&str> = container.container.words().collect::<Option<_>>()?;
-    let has = |flag: &str| words.iter().any(|word| word.trim_start_matches('-').starts_with(flag));
-    let is_manager = words.first().is_some_and(|program| program.rsplit('/').next() == Some("manager"));
-    let scaffolded = has("health-probe-bind-address") || has("metrics-bind-address") || has("metrics-addr");
-    let place = container.container.command.as_ref().map(Spanned::place);
-    place.filter(|_| is_manager && scaffolded && !has("config") && !has("leader"))
 }
 
 /// Whether a resource is one of few on a node. Devices that every pod may open are counted in hundreds, and parts of a

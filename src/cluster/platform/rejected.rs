@@ -153,6 +153,12 @@ impl Cluster<'_> {
         self.awaits_values && problem.message.contains(" is the string \"\",")
     }
 
+    /// Whether a name stands for one that whoever installs the chart has to give: `someSecretName`.
+    pub fn is_name_to_give(&self, name: &str) -> bool {
+        let name = name.to_ascii_lowercase();
+        self.awaits_values && ["some", "my", "your", "change", "replace"].iter().any(|start| name.starts_with(start))
+    }
+
     /// Whether Kustomize may give a workload the same labels in its selector and its pods: there is a kustomization near
     /// it, and one anywhere that does so.
     fn may_be_labelled(&self, workload: WorkloadRef<'_>) -> bool {

@@ -20,6 +20,8 @@ struct System {
     servers: Vec<String>,
     folders: Vec<String>,
     #[serde(default)]
+    port: Option<i64>,
+    #[serde(default)]
     own_volume: Option<OwnVolume>,
     #[serde(default)]
     bitnami: Vec<String>,
@@ -124,6 +126,8 @@ pub enum Data<'c> {
         volume: &'c Volume,
         /// The only part of it that the server sees: `subPath`.
         part: Option<&'c str>,
+        /// The folder in that which it is told to use; empty where it is told none.
+        below: &'c str,
     },
     /// On a volume of each pod.
     Own,
@@ -252,13 +256,20 @@ impl Cluster<'_> {
         let Some(volume) = volume else {
             return if container.workload.claim_templates > 0 { Data::Own } else { Data::Unknown };
         };
+        let below = named.iter().find_map(|folder| folder.strip_prefix(mount.path.trim_end_matches('/')));
+        let below = below.unwrap_or("").trim_matches('/');
+        let workload = container.workload;
+        let has_own_node = || self.keeps_apart(workload).is_some() && self.replicas_of(workload).lowest > Some(1);
         match volume.storage {
             _ if mount.by_pod => Data::Own,
             _ if mount.read_only => Data::Unknown,
+            Storage::HostPath(_) if has_own_node() => Data::Own,
             Storage::Temporary => Data::Nowhere(Some(volume.place.place())),
             Storage::Files => Data::Unknown,
+            // A variable may be the pod's name.
+            _ if below.contains('$') => Data::Unknown,
             Storage::Claim | Storage::HostPath(_) | Storage::Other => {
-                Data::Shared { volume, part: mount.sub_path.as_deref() }
+                Data::Shared { volume, part: mount.sub_path.as_deref(), below }
             }
         }
     }
@@ -267,12 +278,34 @@ impl Cluster<'_> {
 fn system_by_image(container: ContainerRef<'_>) -> Option<&'static System> {
     let image = Image::parse(container.container.image()?);
     let row = |name: &str| BY_IMAGE.get(name).copied();
-    let first = row(image.name).into_iter().chain(row(image.last(2))).min()?;
+    let first = row(without_version(image.name)).into_iter().chain(row(image.last(2))).min()?;
     SYSTEMS.get(first)
 }
 
+/// The name of an image without the version and the system that Red Hat's have in it: `mysql` of `mysql-80-c9s`.
+fn without_version(name: &str) -> &str {
+    let Some((program, rest)) = name.split_once('-') else { return name };
+    let mut rest = rest.split('-');
+    let is_number = |part: &str| part.bytes().all(|byte| byte.is_ascii_digit());
+    let is_system = |part: &str| part == "fedora" || part.contains(|c: char| c.is_ascii_digit());
+    if rest.next().is_some_and(is_number) && rest.all(is_system) { program } else { name }
+}
+
+/// The system of an image of any name that listens where the server does, and has a volume where that keeps its data.
+fn system_by_habits(container: ContainerRef<'_>) -> Option<&'static System> {
+    let container = container.container;
+    if container.mounts.is_empty() {
+        return None;
+    }
+    SYSTEMS.iter().filter(|system| system.port.is_some()).find(|system| {
+        let is_for_data = |path: &str| system.folders.iter().any(|folder| is_within(path, folder));
+        container.ports.iter().any(|port| port.port.known() == system.port.as_ref())
+            && container.mounts.iter().any(|mount| is_for_data(&mount.path))
+    })
+}
+
 fn system_of(container: ContainerRef<'_>) -> Option<&'static System> {
-    let system = system_by_image(container)?;
+    let system = system_by_image(container).or_else(|| system_by_habits(container))?;
     let is_among = |names: &dyn Fn(&str) -> bool| {
         let mut words = container.container.words().flatten().flat_map(str::split_whitespace);
         words.any(|word| names(word) || names(word.rsplit('/').next().unwrap_or(word)))

@@ -49,9 +49,11 @@ impl Cluster<'_> {
         (workload.is_job() && deadline >= LONG && !stays).then_some(deadline)
     }
 
-    /// Whether a CronJob does the same again within a week, as most do that go on where they stopped.
+    /// Whether a CronJob does the same again within a week, as most do that go on where they stopped, or Argo CD makes a Job
+    /// anew with its next sync.
     pub fn comes_again_soon(&self, workload: WorkloadRef<'_>) -> bool {
         workload.schedule.known().is_some_and(|schedule| repeats_within_a_week(schedule))
+            || workload.object.metadata.annotations.get("argocd.argoproj.io/hook").is_some()
     }
 
     /// Whether a Job runs in the cluster right now, and may not try again.

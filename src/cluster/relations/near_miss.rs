@@ -122,7 +122,9 @@ impl Cluster<'_> {
                         }),
                     };
                     // A second Service for the same pods is as good as the first one, if only a letter is wrong.
-                    let is_slip = actual.as_ref().is_some_and(|actual| is_misspelled(wanted, actual));
+                    // Nobody makes the same slip in its name.
+                    let is_slip = actual.as_ref().is_some_and(|actual| is_misspelled(wanted, actual))
+                        && service.object.name() != wanted;
                     (alone || is_slip) && (same_name || similar && !made_by_operator)
                 }
             }
@@ -309,8 +311,19 @@ fn resembles(a: &str, b: &str) -> bool {
         let is_version = |rest: &str| rest.trim_start_matches('v').bytes().all(|byte| byte.is_ascii_digit());
         rest.is_some_and(is_version) || says_more(long, short)
     };
-    let slip = a.len().min(b.len()) >= SHORTEST && strsim::osa_distance(a, b) <= FURTHEST;
+    let slip = a.len().min(b.len()) >= SHORTEST && strsim::osa_distance(a, b) <= FURTHEST && !are_siblings(a, b);
     without_digits(a) != without_digits(b) && (slip || part(a, b) || part(b, a))
+}
+
+/// Whether two values differ in a word that is too short for so many mistakes: `shop-us` and `shop-eu`.
+fn are_siblings(a: &str, b: &str) -> bool {
+    let is_other = |(a, b): (&str, &str)| match a.len().max(b.len()) {
+        0..=2 => a != b && !a.chars().rev().eq(b.chars()),
+        3..=5 => strsim::osa_distance(a, b) > 1,
+        _ => false,
+    };
+    let words = a.split('-').count();
+    words > 1 && words == b.split('-').count() && a.split('-').zip(b.split('-')).any(is_other)
 }
 
 /// Whether a value has the words of another one, and a generic one more.
@@ -386,5 +399,9 @@ mod tests {
         assert!(!resembles("worker-1", "worker-2"));
         assert!(!resembles("leader", "follower"));
         assert!(!resembles("web", "db"));
+        for (one, other) in [("shop-us", "shop-eu"), ("redis-a", "redis-b"), ("db-east", "db-west")] {
+            assert!(!resembles(one, other), "{one}");
+        }
+        assert!(resembles("orders-bd", "orders-db") && resembles("shop-apl", "shop-api"));
     }
 }

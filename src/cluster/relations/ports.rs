@@ -193,6 +193,8 @@ impl Cluster<'_> {
         let known = service.kind.known().is_none_or(|kind| kind != "ExternalName")
             && self.selection_is_certain(service.id)
             && self.workloads_of_service(service).next().is_some();
+        // OpenKruise adds containers, with their ports, to the pods that such a set selects.
+        let is_injected = || self.objects().any(|object| object.kind.value == "SidecarSet");
         let ports = if known { service.body.ports.as_slice() } else { &[] };
         ports.iter().filter_map(move |port| {
             let Some(PortRef::Name(name)) = port.target.known() else { return None };
@@ -200,7 +202,7 @@ impl Cluster<'_> {
             let unresolved = !port.protocol.is_unknown()
                 && !holds(&INJECTED_PORTS, name)
                 && self.workloads_of_service(service).all(|workload| !self.may_declare(workload, name, protocol));
-            unresolved.then_some((port, name.as_str()))
+            (unresolved && !is_injected()).then_some((port, name.as_str()))
         })
     }
 

@@ -41,6 +41,10 @@ impl Purpose {
         let is_own_machine = |folder: &str| ["local", "minikube"].iter().any(|name| folder.eq_ignore_ascii_case(name));
         let is_one_of = |folder: &str| OF_VARIANTS.iter().any(|known| folder.eq_ignore_ascii_case(known));
         let mut pairs = folders.split('/').zip(folders.split('/').skip(1));
+        // As RSpec has them.
+        if pairs.clone().any(|pair| pair == ("spec", "fixtures")) {
+            return Self::Test;
+        }
         let is_local = pairs.any(|(above, folder)| is_own_machine(folder) && is_one_of(above));
         if is_local { Self::Lesson } else { Self::Use }
     }
@@ -67,7 +71,8 @@ impl Purpose {
         let folder = folder.to_ascii_lowercase();
         let is_test_data = || OF_TEST_DATA.contains(&folder.replace(['-', '_'], "").as_str());
         let is_end_to_end = || folder.split(['-', '_']).any(|part| part == "e2e");
-        if OF_TESTS.contains(&folder.as_str()) || is_end_to_end() || is_test_data() {
+        let has_tests = ["-tests", "_tests"].iter().any(|end| folder.ends_with(end));
+        if OF_TESTS.contains(&folder.as_str()) || has_tests || is_end_to_end() || is_test_data() {
             Self::Test
         } else if folder.split(['.', '-', '_']).any(|part| ASIDE.contains(&part)) || folder.ends_with("-old") {
             Self::Aside
@@ -95,6 +100,7 @@ impl Purpose {
             || stem == "test"
             || stem.starts_with("test-")
             || stem.ends_with("-test")
+            || stem.ends_with("-kind")
         {
             Self::Trial
         } else {
@@ -113,7 +119,11 @@ fn trial_or_lesson(name: &str) -> Purpose {
         || parts.any(|part| ["demo", "demos", "tutorial", "workshop"].contains(&part))
     {
         Purpose::Lesson
-    } else if OF_TRIALS.contains(&name) || is_environment(name) || name.starts_with("test-") || name.ends_with("-test")
+    } else if OF_TRIALS.contains(&name)
+        || is_environment(name)
+        || name.starts_with("test-")
+        || name.ends_with("-test")
+        || name.ends_with("-testing")
     {
         Purpose::Trial
     } else {
@@ -219,6 +229,10 @@ mod tests {
             ("pkg/testdata/prod/web.yaml", Purpose::Test),
             ("inject/fake/data/web.yaml", Purpose::Test),
             ("deploy/shop-quick-start.yaml", Purpose::Trial),
+            ("helm-tests/web.yaml", Purpose::Test),
+            ("spec/fixtures/web.yaml", Purpose::Test),
+            ("overlays/ci-testing/web.yaml", Purpose::Trial),
+            ("starter/starter-kind.yaml", Purpose::Trial),
             ("tests/dev/web.yaml", Purpose::Test),
             ("pkg/test-fixtures/web.json", Purpose::Test),
             ("pkg/test_data/web.yaml", Purpose::Test),

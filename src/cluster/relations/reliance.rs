@@ -83,6 +83,14 @@ impl Cluster<'_> {
             || is_apart()
     }
 
+    /// Whether a finding is about a workload that was copied from its makers, and that no way from outside leads to.
+    pub fn is_as_it_came(&self, finding: &Finding) -> bool {
+        const OF_OTHERS: &[&str] = &["vendor", "vendored", "upstream", "third_party", "third-party"];
+        let workload = finding.subject.object().and_then(|id| self.workload(id));
+        self.purposes.folder(finding.span).split('/').any(|folder| OF_OTHERS.contains(&folder))
+            && workload.is_some_and(|workload| self.services_of(workload).all(|service| self.is_inside(service)))
+    }
+
     /// Whether the owner of a project guards most of its workloads by a budget, so that one without has been forgotten.
     pub fn guards_most(&self) -> bool {
         self.care.guards_most

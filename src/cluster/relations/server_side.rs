@@ -30,12 +30,23 @@ pub(in crate::cluster) fn syncs<'o>(objects: impl Iterator<Item = &'o Object>) -
 }
 
 impl Cluster<'_> {
+    /// Learns how Argo CD is told to apply workloads, where it is known by which applications.
+    pub(crate) fn sync_as(&mut self, of: impl Fn(&Object) -> Vec<ArgoSync>) {
+        let all = self.all.workloads.iter().filter_map(|&id| Some((id, of(self.object(id)?))));
+        self.own_syncs = all.filter(|(_, syncs)| !syncs.is_empty()).collect();
+    }
+
+    /// The applications of a workload; all of the project where it is not known which have it.
+    fn syncs_of(&self, workload: WorkloadRef<'_>) -> &[ArgoSync] {
+        self.own_syncs.get(&workload.id).unwrap_or(&self.syncs)
+    }
+
     /// Who applies a workload on the server, as far as the project says so.
     pub fn server_side_applier(&self, workload: WorkloadRef<'_>) -> Option<ServerSideApplier> {
-        if self.is_for_flux() {
+        if self.is_for_flux() && !self.own_syncs.contains_key(&workload.id) {
             return Some(ServerSideApplier::Flux);
         }
-        let on_server: Vec<&ArgoSync> = self.syncs.iter().filter(|sync| sync.is_on_server).collect();
+        let on_server: Vec<&ArgoSync> = self.syncs_of(workload).iter().filter(|sync| sync.is_on_server).collect();
         let options = workload.object.metadata.annotations.value(SYNC_OPTIONS).unwrap_or("");
         let asks = |wanted: &str| options.split(',').any(|option| option.trim() == wanted);
         // An object's own options win.
@@ -49,7 +60,7 @@ impl Cluster<'_> {
 
     /// Whether Argo CD is told to ignore a workload's number of replicas, and writes it all the same with each sync.
     pub fn ignores_in_vain(&self, workload: WorkloadRef<'_>) -> bool {
-        self.syncs.iter().any(|sync| !sync.respects && ignores_replicas(sync, workload))
+        self.syncs_of(workload).iter().any(|sync| !sync.respects && ignores_replicas(sync, workload))
     }
 }
 

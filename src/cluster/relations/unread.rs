@@ -1,5 +1,6 @@
-//! What may be in templates that nobody has rendered.
+//! What may be in templates that nobody has rendered, and what a refused workload will be once it is mended.
 
+use super::select::{Match, matches};
 use crate::cluster::{Cluster, Distance, WorkloadRef};
 use crate::model::{Object, Selector};
 
@@ -14,7 +15,7 @@ impl Cluster<'_> {
         self.unread_near(from, MAKERS).any(|unread| {
             let name = unread.name();
             name.is_empty() || name == from.name() || selector.wanted().any(|(_, value)| value == name)
-        })
+        }) || self.workloads_near(from).any(|workload| is_mislabelled_for(workload, selector))
     }
 
     /// Whether a template near a workload may be a budget for its pods.
@@ -22,8 +23,17 @@ impl Cluster<'_> {
         let own = workload.object.name();
         self.unread_near(workload.object, &["PodDisruptionBudget"]).any(|unread| {
             let name = unread.name();
-            name.is_empty() || name.starts_with(own)
+            if name.is_empty() { self.may_be_for(unread, workload.object) } else { name.starts_with(own) }
         })
+    }
+
+    /// Whether a template without a name may be about an object near it. In a folder beside that one's, which is not called
+    /// after what it holds, it is about another application.
+    fn may_be_for(&self, unread: &Object, object: &Object) -> bool {
+        const FOR_ALL: &[&str] = &["pdb", "budget", "disruption", "polic", "template", "base", "common", "shared"];
+        let (its, own) = (self.purposes.folder(unread.span), self.purposes.folder(object.span));
+        let name = its.rsplit('/').next().unwrap_or(its);
+        its.starts_with(own) || own.starts_with(its) || FOR_ALL.iter().any(|word| name.contains(word))
     }
 
     /// Whether a template near an object may be the one of a kind that it names.
@@ -37,4 +47,11 @@ impl Cluster<'_> {
             kinds.contains(&unread.kind.as_str()) && self.distance(unread, object) <= Distance::Near
         })
     }
+}
+
+/// Whether a workload's own selector asks for the same as another one, and the labels of its pods are what is wrong.
+fn is_mislabelled_for(workload: WorkloadRef<'_>, selector: &Selector) -> bool {
+    workload.body.selector.as_ref().zip(workload.body.template.as_ref()).is_some_and(|(own, template)| {
+        matches(selector, &own.labels) == Match::Yes && matches(own, &template.labels) == Match::No
+    })
 }

@@ -131,8 +131,13 @@ impl Cluster<'_> {
     /// How an update that stops all pods first would leave some, if that may be.
     pub fn recreate_advice(&self, workload: WorkloadRef<'_>) -> String {
         let rolling = workload.rolling_type();
+        let is_several = self.replicas_of(workload).lowest > Some(1);
+        // A pod more may find no room.
+        let one_by_one = || format!("write `type: {rolling}` and {ONE_LESS}, if two versions may run side by side");
         let obstacle = self.may_run_twice(workload).obstacle();
         match obstacle.filter(|obstacle| !matches!(obstacle.need, Need::Turn)) {
+            Some(obstacle) if obstacle.is_of_each_pod() && is_several => one_by_one(),
+            None if self.keeps_apart(workload).is_some() && is_several => one_by_one(),
             Some(_) => format!("leave it, unless two pods may run at once: only then `{rolling}` keeps one answering"),
             None => format!("write `type: {rolling}`, if two versions may run side by side"),
         }
@@ -151,6 +156,9 @@ impl Cluster<'_> {
             Some(_) if !alone => one_less(),
             Some(obstacle) if matches!(obstacle.need, Need::Turn) => {
                 ("set `maxUnavailable: 0` and `maxSurge: 1`, if two pods may run at once".to_owned(), None)
+            }
+            Some(obstacle) if matches!(obstacle.need, Need::Folder(_)) && workload.kind == WorkloadKind::Deployment => {
+                (self.advise_recreate(workload, "", ": only that waits until the old server has ended"), None)
             }
             Some(_) => {
                 let leave =
@@ -171,7 +179,9 @@ impl Cluster<'_> {
             }
             None => {
                 let words = "set `maxUnavailable: 0`";
-                (words.to_owned(), workload.set_rolling(Repair::safe(words), &[("maxUnavailable", 0)]))
+                // Two of its pods have never had to be ready at once, and no manifest tells all that may be in the way.
+                let repair = if alone { Repair::risky(words) } else { Repair::safe(words) };
+                (words.to_owned(), workload.set_rolling(repair, &[("maxUnavailable", 0)]))
             }
         }
     }

@@ -15,20 +15,20 @@ impl Cluster<'_> {
     pub fn gap_severity(&self, workload: WorkloadRef<'_>, pods: i64) -> Option<Severity> {
         let has_to_be = match self.may_run_twice(workload) {
             Twice::Yes => false,
-            Twice::No(_) => true,
+            Twice::No(obstacle) => pods == 1 || !obstacle.is_of_each_pod(),
             // That is the outage itself.
             Twice::Unknown(obstacle) => !matches!(obstacle.need, Need::Turn),
         };
         let exposed = self.exposure_of(workload).is_some();
         // Several pods with a port are there for somebody. Operators have one, for whoever asks how they are.
         let may_serve = || self.containers(workload).any(|container| self.may_be_exposed(container));
-        if !exposed && !may_serve() {
+        if !exposed && (!may_serve() || self.elects_leader(workload)) {
             return None;
         }
         Some(match (exposed, pods) {
             _ if has_to_be || self.has_running_peer(workload) => Severity::Info,
-            (true, 2..) => Severity::Error,
-            (false, 2..) => Severity::Warning,
+            (true, 2..) if self.may_run_twice(workload).obstacle().is_none() => Severity::Error,
+            (_, 2..) => Severity::Warning,
             // Who has one pod and says that it stops first mostly knows.
             (true, _) if self.wish_for_several(workload.subject()).is_some() => Severity::Warning,
             _ => Severity::Info,

@@ -86,6 +86,19 @@ pub(super) fn make<'s>(
     Some(object)
 }
 
+/// The keys and values of a file of variables, each with the offset at which its line ends.
+fn variables(content: &str) -> impl Iterator<Item = (&str, &str, u32)> {
+    let mut at = 0;
+    content.split_inclusive('\n').filter_map(move |line| {
+        let start = at;
+        at += line.len();
+        let line = line.trim_end_matches(['\n', '\r']);
+        let shown = if start == 0 { line.strip_prefix('\u{feff}').unwrap_or(line) } else { line }.trim_start();
+        let (key, value) = shown.split_once('=').unwrap_or((shown, ""));
+        (!shown.is_empty() && !shown.starts_with('#')).then(|| (key, value, to_u32(start + line.len())))
+    })
+}
+
 enum Data<'s> {
     Text(Node<'s>),
     /// Already in base64.
@@ -101,22 +114,24 @@ fn data<'s>(
 ) -> Vec<(Text<'s>, Data<'s>)> {
     let mut found: Vec<(Text<'s>, Data<'s>, Span)> = Vec::new();
     for entry in items(item, "envs").iter().chain(field(item, "env")) {
-        let Some(Found::Text(source, content)) = entry.as_str().and_then(|path| lookup(entry, path)) else { continue };
-        let mut at = 0;
-        for line in content.split_inclusive('\n') {
-            let start = at;
-            at += line.len();
-            let line = line.trim_end_matches(['\n', '\r']);
-            let line = if start == 0 { line.strip_prefix('\u{feff}').unwrap_or(line) } else { line };
-            let shown = line.trim_start();
-            if shown.is_empty() || shown.starts_with('#') {
-                continue;
+        let Some(path) = entry.as_str() else { continue };
+        match lookup(entry, path) {
+            Some(Found::Text(source, content)) => {
+                for (key, value, end) in variables(content) {
+                    let place = Span::new(source, end - to_u32(value.len()), end);
+                    found.push((key.into(), Data::Text(Node::text(value, place)), entry.place));
+                }
             }
-            let (key, value) = shown.split_once('=').unwrap_or((shown, ""));
-            let end =
-                to_u32(start + content.get(start..at).map_or(0, |line| line.trim_end_matches(['\n', '\r']).len()));
-            let place = Span::new(source, end - to_u32(value.len()), end);
-            found.push((key.into(), Data::Text(Node::text(value, place)), entry.place));
+            Some(Found::Unread) => {
+                for (key, value, _) in variables(&script(path).unwrap_or_default()) {
+                    found.push((
+                        key.to_owned().into(),
+                        Data::Text(Node::text(value.to_owned(), entry.place)),
+                        entry.place,
+                    ));
+                }
+            }
+            _ => {}
         }
     }
     for literal in items(item, "literals") {
@@ -147,7 +162,7 @@ fn data<'s>(
                 let place = Span::new(source, 0, to_u32(bytes.len()));
                 found.push((key, Data::Binary(Node::text(base64(bytes), place)), entry.place));
             }
-            // Of what is not read with the other files, only scripts say something about a shutdown.
+            // Of what is not read with the other files, only scripts and settings say something about a shutdown.
             Some(Found::Unread) => {
                 let text = script(path).unwrap_or_default();
                 found.push((key, Data::Text(Node::text(text, entry.place)), entry.place));

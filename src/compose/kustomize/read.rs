@@ -189,15 +189,33 @@ fn take_over<'s>(
         let is_object = rules == Rules::Resource && tree.root().value() == yaml::Value::Mapping;
         let first = if is_object { tree.first_values() } else { BTreeMap::new() };
         let mut reader = Reader { input, rules, carrier, first, shared: HashMap::default() };
+        // Kustomize takes an object's own annotations out and writes them anew, into the second ones if there are any.
+        let (merged, others): (Vec<_>, Vec<_>) =
+            tree.duplicates().iter().partition(|duplicate| is_object && tree.repeats_own_annotations(duplicate));
         match reader.node(tree.root(), 0) {
-            Ok(value) => found.values.extend(Some(value).filter(|value| !value.is_null())),
+            Ok(mut value) => {
+                for last in merged.iter().filter_map(|it| reader.node(tree.values_of(it)[1], 2).ok()) {
+                    annotate(&mut value, &last);
+                }
+                found.values.extend(Some(value).filter(|value| !value.is_null()));
+            }
             Err(place) => found.errors.push(too_deep(place)),
         }
-        found.duplicates.extend(tree.duplicates().iter().cloned().map(|mut duplicate| {
+        found.duplicates.extend(others.into_iter().cloned().map(|mut duplicate| {
             duplicate.first = carrier.place(duplicate.first);
             duplicate.second = carrier.place(duplicate.second);
             duplicate
         }));
+    }
+}
+
+/// Gives an object those of some annotations that it lacks.
+fn annotate<'s>(object: &mut Node<'s>, more: &Node<'s>) {
+    let Some(own) = object.get_mut("metadata").and_then(|metadata| metadata.get_mut("annotations")) else { return };
+    for Entry { key, key_place, value } in more.entries().iter().cloned() {
+        if own.get(&key).is_none() {
+            own.set(key, key_place, value);
+        }
     }
 }
 

@@ -134,7 +134,10 @@ impl<'p> Evidence<'p> {
         let (Some(a), Some(b)) = (self.worlds.get(one), self.worlds.get(other)) else { return false };
         let (a, b) = (&a.world.rendering, &b.world.rendering);
         let speaks = if a.is_chart || b.is_chart {
-            is_for_users(&b.name) || !is_for_users(&a.name)
+            // The values that a chart is tested with try all that it can do.
+            let is_tried =
+                a.inputs.iter().filter_map(|id| *self.files.get(id.0 as usize)?).any(File::is_for_chart_test);
+            !is_tried && (is_for_users(&b.name) || !is_for_users(&a.name))
         } else {
             speaks_for(&a.name, &b.name)
         };

@@ -54,6 +54,9 @@ pub(in crate::lint) fn problems(tree: &Tree<'_>, read_as: ReadAs) -> Vec<Problem
         let counts = is_of_object.then_some("and kubectl takes the last");
         let problem = match counts.or_else(|| idle(values, &mut effort)) {
             Some(why) => repeated_key(duplicate, why),
+            None if tree.repeats_own_annotations(duplicate) && read_as == ReadAs::Manifest => {
+                Problem { help: Some(BOTH_ANNOTATIONS.to_owned()), ..duplicate_key(duplicate) }
+            }
             None => lost_value(duplicate, values),
         };
         let in_kustomization = read_as == ReadAs::Kustomization;
@@ -273,11 +276,7 @@ fn lost_value(duplicate: &Duplicate, values: [Node<'_>; 2]) -> Problem {
     let problem = duplicate_key(duplicate);
     let are_many = values.iter().all(|value| matches!(value.value(), Value::Mapping | Value::Sequence));
     let merged = || format!("keep one `{}`, with what is needed of both; {LOSS}", duplicate.key);
-    let help = both_in_one(&duplicate.key, values).or_else(|| match &*duplicate.key {
-        "annotations" => problem.help.clone(),
-        _ if are_many => Some(merged()),
-        _ => problem.help.clone(),
-    });
+    let help = both_in_one(&duplicate.key, values).or_else(|| are_many.then(merged)).or_else(|| problem.help.clone());
     Problem { help, ..problem }
 }
 
@@ -292,6 +291,13 @@ const LISTS: &[&str] = &[
     "traefik.ingress.kubernetes.io/router.entrypoints",
     "traefik.ingress.kubernetes.io/router.middlewares",
 ];
+
+const BOTH_ANNOTATIONS: &str = "put both under one `annotations`; kubectl silently takes the last";
+
+/// Whether a problem is about an object's own annotations, of which kustomize keeps both.
+pub(in crate::lint) fn is_merged(problem: &Problem) -> bool {
+    problem.help.as_deref() == Some(BOTH_ANNOTATIONS)
+}
 
 /// What becomes of two values of a key.
 pub(in crate::lint) const LOSS: &str = "kubectl silently takes the last, kustomize refuses both";
@@ -345,16 +351,11 @@ fn missing_separator(duplicate: &Duplicate, read_as: ReadAs) -> Problem {
 
 fn duplicate_key(duplicate: &Duplicate) -> Problem {
     let key = &duplicate.key;
-    let help = match key.as_str() {
-        // Of an object's own, kustomize has both.
-        "annotations" => format!("put both under one `{key}`; kubectl silently takes the last"),
-        _ => format!("keep one `{key}`; {LOSS}"),
-    };
     Problem {
         kind: ProblemKind::DuplicateKey,
         span: duplicate.second,
         message: format!("`{key}` is written twice in this mapping"),
-        help: Some(help),
+        help: Some(format!("keep one `{key}`; {LOSS}")),
         related: Some((duplicate.first, "the first one is here, and is lost".to_owned())),
         repair: None,
     }

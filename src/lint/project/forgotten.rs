@@ -1,4 +1,4 @@
-//! Files that Flux never sees: the kustomization that it builds leaves them out.
+//! Files that Flux or Argo CD never sees: the kustomization that it builds leaves them out.
 
 use std::collections::BTreeMap;
 
@@ -7,8 +7,9 @@ use crate::finding::Severity;
 use crate::lint::File;
 use crate::lint::worlds::Worlds;
 use crate::report::Diagnostic;
+use crate::source::SourceId;
 
-/// Makes an info of each finding in such a file, unless a document, a script or a pipeline says to apply it.
+/// Makes an info of each finding that rests on such a file, unless a document, a script or a pipeline says to apply it.
 pub(super) fn settle(
     diagnostics: &mut [Diagnostic],
     worlds: &Worlds,
@@ -17,12 +18,18 @@ pub(super) fn settle(
 ) {
     let mut known = BTreeMap::new();
     for diagnostic in diagnostics.iter_mut().filter(|it| it.severity > Severity::Info && it.built.is_none()) {
-        let id = diagnostic.finding.span.source;
-        let Some(file) = files.get(id.0 as usize).copied().flatten() else { continue };
-        let is_by_hand = || repositories.is_some_and(|all| all.is_applied(file.source.location()));
-        if *known.entry(id).or_insert_with(|| worlds.is_kept_from_flux(id) && !is_by_hand()) {
+        let mut keeper = |id: SourceId| {
+            *known.entry(id).or_insert_with(|| {
+                let location = files.get(id.0 as usize).copied().flatten()?.source.location();
+                worlds.is_kept_from(id).filter(|_| !repositories.is_some_and(|all| all.is_applied(location)))
+            })
+        };
+        let finding = &mut diagnostic.finding;
+        let own = keeper(finding.span.source).map(|who| (who, "this file"));
+        let mut related = finding.related.iter().map(|label| label.span.source);
+        if let Some((who, what)) = own.or_else(|| Some((related.find_map(keeper)?, "one of these files"))) {
             diagnostic.severity = Severity::Info;
-            diagnostic.finding.message.push_str("; Flux does not apply this file");
+            finding.message.push_str(&format!("; {who} does not apply {what}"));
         }
     }
 }

@@ -32,7 +32,8 @@ pub(in crate::lint) fn weigh(cluster: &Cluster, rule: &Rule, finding: &mut Findi
         "missing-prestop-delay" => cluster.delays_most(),
         _ => false,
     };
-    let is_usual = PRECAUTIONS.contains(&rule.id) && !is_forgotten && !cluster.stands_out(finding.subject);
+    let is_usual = PRECAUTIONS.contains(&rule.id)
+        && (!is_forgotten && !cluster.stands_out(finding.subject) || cluster.is_as_it_came(finding));
     if is_of_test || is_of_draft || is_local || is_usual || !matters {
         finding.severity = Some(Severity::Info);
         return;

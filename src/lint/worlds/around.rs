@@ -16,7 +16,7 @@ use crate::lint::File;
 pub enum Beyond {
     /// A file that was not read.
     File,
-    /// A script, with what is in it: a kustomization may make a ConfigMap of it.
+    /// A script or a file of settings, with what is in it: a kustomization may make a ConfigMap of it.
     Script(String),
     /// A folder.
     Folder,

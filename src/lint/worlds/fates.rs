@@ -216,12 +216,16 @@ impl Worlds {
         managed
     }
 
-    /// Whether a file is forgotten in a kustomization that Flux applies.
-    pub(in crate::lint) fn is_kept_from_flux(&self, id: SourceId) -> bool {
-        let Some(label) = self.forgotten.get(&id) else { return false };
+    /// Who applies the kustomization in which a file is forgotten.
+    pub(in crate::lint) fn is_kept_from(&self, id: SourceId) -> Option<&'static str> {
+        let label = self.forgotten.get(&id)?;
         let mut users = self.all.iter().filter(|world| world.rendering.inputs.contains(&label.span.source));
-        users.any(|world| {
-            self.is_by_flux(world) || world.folder.as_deref().is_some_and(|folder| self.is_written_for_flux(folder))
+        users.find_map(|world| {
+            let folder = world.folder.as_ref()?;
+            if self.is_by_flux(world) || self.is_written_for_flux(folder) {
+                return Some("Flux");
+            }
+            self.roots.as_ref().is_some_and(|(delivered, _)| delivered.contains(folder)).then_some("Argo CD")
         })
     }
 

@@ -13,7 +13,7 @@ use crate::cluster::{Purpose, is_to_fill_in};
 use crate::compose::kustomize::{Order, join};
 use crate::compose::roots::{self, Recipes};
 use crate::lint::File;
-use crate::model::{Body, Delivery, Folder, Kept, Object};
+use crate::model::{ArgoSync, Body, Delivery, Folder, Kept, Object};
 use crate::source::{SourceId, Span};
 
 /// Folders of what shows how to write something.
@@ -191,6 +191,8 @@ pub(in crate::lint) struct Applier {
     order: SourceId,
     target: Target,
     keeps: Vec<Kept>,
+    /// How, if it is Argo CD.
+    sync: Option<ArgoSync>,
 }
 
 /// What an order applies.
@@ -207,10 +209,10 @@ impl Applier {
     /// Who applies one of the folders that a set of applications leads to.
     pub(super) fn of_set(file: &File, set: &Object, target: Target) -> Self {
         let keeps = delivery(set).map(|delivery| delivery.keeps.clone()).unwrap_or_default();
-        Self { order: file.id, target, keeps }
+        Self { order: file.id, target, keeps, sync: delivery(set).and_then(|delivery| delivery.sync.clone()) }
     }
 
-    /// Those that some files order, and those of sets; none where nothing stays as it is.
+    /// Those that some files order, and those of sets; none where all apply in the usual way.
     pub(in crate::lint) fn all<'f>(
         files: impl Iterator<Item = &'f File>,
         recipes: &Recipes,
@@ -229,11 +231,12 @@ impl Applier {
                     }
                     None => Target::Open(Pattern::of(file, folder)?),
                 };
-                Some(Self { order: file.id, target, keeps: delivery.keeps.clone() })
+                Some(Self { order: file.id, target, keeps: delivery.keeps.clone(), sync: delivery.sync.clone() })
             })
         };
         let all: Vec<Self> = files.flat_map(of_file).chain(of_sets).collect();
-        if all.iter().any(|applier| !applier.keeps.is_empty()) { all } else { Vec::new() }
+        let is_special = |sync: &ArgoSync| sync.is_on_server || !sync.ignores.is_empty();
+        if all.iter().filter_map(|applier| applier.sync.as_ref()).any(is_special) { all } else { Vec::new() }
     }
 
     /// Whether it certainly applies a folder.
@@ -273,6 +276,20 @@ pub(in crate::lint) fn keep_built(appliers: &[Applier], world: &World, object: &
             .iter()
             .all(|order| keep(appliers.iter().filter(|applier| applier.order == *order), object).unwrap_or(false)),
     }
+}
+
+/// How Argo CD is told to apply the manifests of a folder, where it certainly is.
+pub(in crate::lint) fn syncs_written(appliers: &[Applier], folder: &str) -> Vec<ArgoSync> {
+    appliers.iter().filter(|applier| applier.applies(folder)).filter_map(|applier| applier.sync.clone()).collect()
+}
+
+/// The same for something built.
+pub(in crate::lint) fn syncs_built(appliers: &[Applier], world: &World) -> Vec<ArgoSync> {
+    let applies = |applier: &&Applier| match &world.folder {
+        Some(folder) => applier.builds(folder),
+        None => world.rendering.orders.contains(&applier.order),
+    };
+    appliers.iter().filter(applies).filter_map(|applier| applier.sync.clone()).collect()
 }
 
 /// Whether all of some orders keep the number of replicas of an object; `None` where there are none.

@@ -1,18 +1,8 @@
 //! What folders, files and projects are called that are no production.
 
 /// Folders whose files are read by tests.
-pub(super) const OF_TESTS: &[&str] = &[
-    "test",
-    "tests",
-    "testing",
-    "end-to-end-tests",
-    "__fixtures__",
-    "__tests__",
-    "conformance",
-    "invalid",
-    "fake",
-    "fakes",
-];
+pub(super) const OF_TESTS: &[&str] =
+    &["test", "tests", "testing", "__fixtures__", "__tests__", "conformance", "invalid", "fake", "fakes"];
 
 /// The same without dashes and underscores: `test-data`, `test_fixtures`.
 pub(super) const OF_TEST_DATA: &[&str] = &["testdata", "testfixture", "testfixtures"];

@@ -1,0 +1,117 @@
+//! What a pod says about being meant to be the only one: whether it elects a leader, and signs that a second one would
+//! repeat its work, or want what it has.
+
+use super::image::{Image, is_sidecar};
+use crate::cluster::{Cluster, ContainerRef, WorkloadRef};
+use crate::model::{EnvVar, Spanned, Storage, Volume};
+use crate::source::Span;
+
+/// Flags and variables by which controllers elect a leader, as letters alone.
+const ELECTION: &[&str] = &["leaderelect", "enableleaderelection", "leaderelection", "leaderelectionenabled"];
+/// The same for not doing so.
+const NO_ELECTION: &str = "disableleaderelection";
+
+/// Where servers listen that keep data or messages: ZooKeeper, SQL Server, MQTT, MySQL, NATS, PostgreSQL, AMQP, CouchDB,
+/// Redis, Vault, Solr, Cassandra, Kafka, Memcached, MongoDB and ActiveMQ.
+const OF_STORES: &[i64] =
+    &[2181, 1433, 1883, 3306, 4222, 5432, 5672, 5984, 6379, 8200, 8983, 9042, 9092, 11211, 27017, 61616];
+
+/// What is in the names of programs that listen there for others.
+const IN_FRONT: &[&str] = &["proxy", "bouncer", "pool", "pgcat", "odyssey", "envoy", "nginx", "router", "gateway"];
+
+/// Devices that any number of programs may open, and what is no device.
+const OPEN_TO_ALL: &[&str] = &["dri", "fuse", "kmsg", "kvm", "log", "net", "null", "random", "shm", "snd", "urandom"];
+
+impl Cluster<'_> {
+    /// Whether of several pods of a workload one leads, and the others wait.
+    pub fn elects_leader(&self, workload: WorkloadRef<'_>) -> bool {
+        self.election_of(workload).is_some_and(|(elects, _)| elects)
+    }
+
+    /// Whether a controller elects a leader, and where that is written; `None` where nothing tells.
+    pub(in crate::cluster) fn election_of(&self, workload: WorkloadRef<'_>) -> Option<(bool, Span)> {
+        let told = self.containers(workload).find_map(|container| {
+            let lists = container.container.command.iter().chain(&container.container.args);
+            let mut words = lists.flat_map(|list| &list.value).filter_map(|word| word.set());
+            words.find_map(|word| {
+                let flag = word.value.strip_prefix('-')?;
+                let (name, value) = flag.split_once('=').unwrap_or((flag, "true"));
+                Some((elects(name, value)?, word.place()))
+            })
+        });
+        let set = |variable: &EnvVar| Some((elects(&variable.name, variable.value.as_deref()?)?, variable.place));
+        told.or_else(|| self.containers(workload).flat_map(|container| &container.container.env).find_map(set))
+            .or_else(|| self.containers(workload).find_map(|container| Some((false, by_scaffold(container)?))))
+    }
+
+    /// Where something is written that a second pod might do again, or want for itself, and what is so there.
+    pub(in crate::cluster) fn sign_of_one(&self, workload: WorkloadRef<'_>) -> Option<(Span, &'static str)> {
+        let template = self.template_of(workload)?;
+        let address = || {
+            let mut annotations = template.annotations.entries.iter();
+            let fixed =
+                annotations.find(|label| is_address(&label.key, label.value.known().map_or("", String::as_str)));
+            Some((fixed?.place(), "an address belongs to one pod"))
+        };
+        let device = || {
+            let device = template.spec.volumes.iter().find(|volume| !workload.is_per_node() && is_device(volume));
+            Some((device?.place.place(), "a device of its node may belong to one pod"))
+        };
+        self.containers(workload).find_map(sign_in).or_else(address).or_else(device)
+    }
+}
+
+/// What a flag or a variable says about an election.
+fn elects(name: &str, value: &str) -> Option<bool> {
+    let is = |known: &str| {
+        let letters = name.bytes().filter(u8::is_ascii_alphabetic);
+        letters.map(|letter| letter.to_ascii_lowercase()).eq(known.bytes())
+    };
+    let is_off = value.eq_ignore_ascii_case("false");
+    if is(NO_ELECTION) { Some(is_off) } else { ELECTION.iter().any(|known| is(known)).then_some(!is_off) }
+}
+
+/// Where a container runs a `manager` that was made by kubebuilder, whose flag for an election is off by default, and that
+/// has its other flags. Source: kubebuilder `testdata/project-v4/cmd/main.go`.
+fn by_scaffold(container: ContainerRef<'_>) -> Option<Span> {
+    let words: Vec<&str> = container.container.words().collect::<Option<_>>()?;
+    let has = |flag: &str| words.iter().any(|word| word.trim_start_matches('-').starts_with(flag));
+    let is_manager = words.first().is_some_and(|program| program.rsplit('/').next() == Some("manager"));
+    let scaffolded = has("health-probe-bind-address") || has("metrics-bind-address") || has("metrics-addr");
+    let place = container.container.command.as_ref().map(Spanned::place);
+    place.filter(|_| is_manager && scaffolded && !has("config") && !has("leader"))
+}
+
+fn sign_in(container: ContainerRef<'_>) -> Option<(Span, &'static str)> {
+    let own = container.container;
+    let words = || own.words().flatten().flat_map(str::split_whitespace);
+    // Source: <https://docs.celeryq.dev/en/stable/userguide/periodic-tasks.html>
+    let mut behind_celery = words().skip_while(|word| !word.ends_with("celery"));
+    if behind_celery.any(|word| ["beat", "--beat", "-B"].contains(&word)) {
+        return Some((container.title(), "each Celery beat sends all periodic tasks"));
+    }
+    let is_sqlite = |value: &str| value.starts_with("sqlite") || value.starts_with("jdbc:sqlite");
+    if let Some(variable) = own.env.iter().find(|variable| variable.value.as_deref().is_some_and(is_sqlite)) {
+        return Some((variable.place, "SQLite's file is for one pod"));
+    }
+    let port = own.ports.iter().find(|port| {
+        let is_other = port.name.known().is_some_and(|name| name.contains("metrics") || name.contains("grpc"));
+        port.port.known().is_some_and(|port| OF_STORES.contains(port)) && !is_other
+    })?;
+    let image = own.image().map(Image::parse);
+    let is_in_front = is_sidecar(own) || image.is_some_and(|it| IN_FRONT.iter().any(|word| it.name.contains(word)));
+    (!is_in_front).then_some((port.span, "a server that listens here mostly has data of its own"))
+}
+
+/// Whether an annotation gives a pod its address, by Calico, Kube-OVN or Multus.
+fn is_address(key: &str, value: &str) -> bool {
+    key.starts_with("cni.projectcalico.org/ipAddrs")
+        || key == "ovn.kubernetes.io/ip_address"
+        || key == "k8s.v1.cni.cncf.io/networks" && ["\"ips\"", "\"mac\""].iter().any(|field| value.contains(field))
+}
+
+fn is_device(volume: &Volume) -> bool {
+    let Storage::HostPath(path) = &volume.storage else { return false };
+    let name = path.strip_prefix("/dev/").and_then(|below| below.split('/').next());
+    name.is_some_and(|name| !name.is_empty() && !OPEN_TO_ALL.contains(&name))
+}

@@ -1,0 +1,37 @@
+//! Manifests that are kept as they once were: of an old release, of what ran before, or printed to have a look.
+
+use crate::finding::Severity;
+use crate::lint::File;
+use crate::lint::file::origin;
+use crate::lint::worlds::paths::folder_of;
+use crate::report::{Diagnostic, Renderer};
+
+/// The rule about what no server of today takes, so that it cannot be what runs.
+const NOT_SERVED: &str = "kind-not-served";
+
+/// Makes an info of what is found in such a file.
+pub(super) fn settle(diagnostics: &mut [Diagnostic], files: &[Option<&File>]) {
+    let is_written = |it: &&mut Diagnostic| it.severity > Severity::Info && it.built.is_none() && !it.is_live;
+    for diagnostic in diagnostics.iter_mut().filter(is_written) {
+        let place = diagnostic.finding.span;
+        let Some(file) = files.get(place.source.0 as usize).copied().flatten() else { continue };
+        let is_printed = origin::at(&file.origins, place).is_some_and(|origin| origin.renderer == Renderer::Helm);
+        let is_beside_chart = || {
+            let chart = format!("{}/Chart.yaml", folder_of(file.source.location()));
+            files.iter().flatten().any(|other| other.source.location() == chart)
+        };
+        if diagnostic.rule.id == NOT_SERVED && is_of_the_past(file.source.within_project())
+            || is_printed && is_beside_chart()
+        {
+            diagnostic.severity = Severity::Info;
+        }
+    }
+}
+
+/// Whether a file is in a folder `legacy`, or called after a release: `install_v2_0_1.yaml`.
+fn is_of_the_past(path: &str) -> bool {
+    let (folders, name) = path.rsplit_once('/').unwrap_or(("", path));
+    let is_number = |part: &&str| !part.is_empty() && part.bytes().all(|byte| byte.is_ascii_digit());
+    let parts: Vec<&str> = name.split(['.', '_', '-']).map(|part| part.strip_prefix('v').unwrap_or(part)).collect();
+    folders.split('/').any(|folder| folder == "legacy") || parts.windows(3).any(|three| three.iter().all(is_number))
+}
