@@ -32,6 +32,8 @@
 - {image: "*knative.dev/net-gateway-api/cmd/webhook", source: "https://github.com/knative/pkg/blob/main/webhook/webhook.go; https://github.com/knative/pkg/blob/main/network/handlers/drain.go"}
 - {image: "*knative-serving-webhook", source: "https://github.com/knative/pkg/blob/main/webhook/webhook.go; https://github.com/knative/pkg/blob/main/network/handlers/drain.go"}
 - {image: "*tektoncd/pipeline/cmd/webhook", source: "https://github.com/knative/pkg/blob/main/webhook/webhook.go; https://github.com/knative/pkg/blob/main/network/handlers/drain.go"}
+- {image: "*tektoncd/pipeline/webhook-*", source: "https://github.com/tektoncd/pipeline/blob/main/cmd/webhook/main.go (its releases on ghcr.io end in a hash)"}
+- {image: "*tektoncd/triggers/webhook-*", source: "https://github.com/tektoncd/triggers/blob/main/cmd/webhook/main.go (its releases on ghcr.io end in a hash)"}
 # So do the servers that take its events.
 - {image: "*knative.dev/eventing/cmd/broker/ingress", source: "https://github.com/knative/eventing/blob/main/pkg/kncloudevents/event_receiver.go"}
 - {image: "*knative.dev/eventing/cmd/broker/filter", source: "https://github.com/knative/eventing/blob/main/pkg/broker/filter/server_manager.go"}
