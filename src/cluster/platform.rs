@@ -3,6 +3,7 @@
 mod alone;
 mod asked_again;
 pub(super) mod beside;
+mod cni;
 pub(super) mod data;
 pub(super) mod deaf;
 pub(super) mod evict;

@@ -9,8 +9,9 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
     for workload in cluster.workloads() {
         let Some(grace) = cluster.grace_of(workload) else { continue };
         let (Some(written), Some(span)) = (grace.written.filter(|written| *written <= 0), grace.span) else { continue };
-        // An agent on its node's network hands over to the next one, which cannot start before it is gone.
-        let meant = written == 0 && cluster.is_node_agent(workload) && cluster.exposure_of(workload).is_none();
+        // An agent of its node's network hands over to the next one, which cannot start before it is gone.
+        let is_agent = cluster.is_node_agent(workload) || cluster.is_network_plugin(workload);
+        let meant = written == 0 && is_agent && cluster.exposure_of(workload).is_none();
         if meant || cluster.only_waits(workload) {
             continue;
         }
