@@ -1,81 +1,107 @@
 # For how long programs finish their work after the stop signal, at most, and where they are told so.
 #
-# program     as messages call it
-# runs        last parts of the words of its command, or of its image's name; none: it shows by its settings alone
-# runtime     what it needs: a container that runs something else does not read these settings
-# flags       options that hold the time; options  variables that hold such options
-# variables   variables that hold the time
-# settings    keys that hold it in a file of a mounted ConfigMap
-# files       how the names of such files end that it reads without being told to
-# hook        it begins to stop, and waits so long, when the preStop hook tells it by this word; else the time does not matter
-# unless      with this word it does not wait at all
-# unit        of a number without one: `ms`; seconds, if nothing is said
+# name         as messages call it
+# runs         last parts of the words of its command, or of its image's name; none: it shows by its settings alone
+# shows        flags and variables that only it takes: they tell what an image's own command runs
+# runtime      what it needs: a container that runs something else does not read these settings
+# time         where it is told the time: `flags`, `variables`, and `keys` of its files with all that is above them
+# unless       where it is told not to wait at all, by the value `is`
+# profile      where it is told which parts of its files hold, and the `default`
+# profile_key  what stands in front of a key that is for the profile `*`
+# options      variables that hold flags; json  one that holds keys
+# files        the files of mounted ConfigMaps that it reads without being told to, `*` for a profile; folders  where it looks for them
+# instead      flags that name a file in place of these; paths  variables that name files or folders
+# hook         it begins to stop, and waits so long, when the preStop hook tells it by this word; else the time does not matter
+# spelling     of names: `any-case`; `relaxed`, where `.`, `-` and `_` do not matter either; exact, if nothing is said
+# unit         of a number without one: `ms`; seconds, if nothing is said
+#
+# Flags count more than `json`, `options`, variables and files, in this order.
 #
 # Not here: Envoy ends at once on SIGTERM, whatever `--drain-time-s` says. `SIDEKIQ_TIMEOUT` and `timeout` of appsettings.json are read by
 # nobody unless the application does. Meshes and their sidecars are told by annotations: see mesh.rs.
-- program: Gunicorn
+- name: Gunicorn
   runs: [gunicorn]
-  flags: [--graceful-timeout]
+  shows: [GUNICORN_CMD_ARGS]
+  time: {flags: [--graceful-timeout], keys: [graceful_timeout]}
   options: [GUNICORN_CMD_ARGS]
-  settings: [graceful_timeout]
   files: [gunicorn.conf.py]
-  source: https://docs.gunicorn.org/en/stable/settings.html#graceful-timeout
-- program: Uvicorn
+  folders: [.]
+  instead: [-c, --config]
+  source: https://docs.gunicorn.org/en/stable/settings.html#graceful-timeout; https://gunicorn.org/configure
+- name: Uvicorn
   runs: [uvicorn]
-  flags: [--timeout-graceful-shutdown]
-  variables: [UVICORN_TIMEOUT_GRACEFUL_SHUTDOWN]
+  shows: [--timeout-graceful-shutdown]
+  time: {flags: [--timeout-graceful-shutdown], variables: [UVICORN_TIMEOUT_GRACEFUL_SHUTDOWN]}
   source: https://www.uvicorn.org/settings/#timeouts
-- program: Hypercorn
+- name: Hypercorn
   runs: [hypercorn]
-  flags: [--graceful-timeout]
-  settings: [graceful_timeout]
+  time: {flags: [--graceful-timeout], keys: [graceful_timeout]}
   source: https://hypercorn.readthedocs.io/en/latest/how_to_guides/configuring.html
-- program: Spring Boot
+- name: Spring Boot
   runtime: java
-  flags: [--spring.lifecycle.timeout-per-shutdown-phase, -Dspring.lifecycle.timeout-per-shutdown-phase]
-  options: [JAVA_TOOL_OPTIONS, JDK_JAVA_OPTIONS]
-  variables: [SPRING_LIFECYCLE_TIMEOUT_PER_SHUTDOWN_PHASE, SPRING_LIFECYCLE_TIMEOUTPERSHUTDOWNPHASE]
-  settings: [timeout-per-shutdown-phase]
-  files: [application.yaml, application.yml, application.properties]
-  unless: [SERVER_SHUTDOWN=immediate, server.shutdown=immediate]
+  time:
+    flags: [--spring.lifecycle.timeout-per-shutdown-phase, -Dspring.lifecycle.timeout-per-shutdown-phase]
+    variables: [SPRING_LIFECYCLE_TIMEOUT_PER_SHUTDOWN_PHASE]
+    keys: [spring.lifecycle.timeout-per-shutdown-phase]
+  unless: {flags: [--server.shutdown, -Dserver.shutdown], variables: [SERVER_SHUTDOWN], keys: [server.shutdown], is: immediate}
+  profile: {flags: [--spring.profiles.active, -Dspring.profiles.active], variables: [SPRING_PROFILES_ACTIVE], keys: [spring.profiles.active]}
+  options: [JDK_JAVA_OPTIONS, JAVA_TOOL_OPTIONS]
+  json: SPRING_APPLICATION_JSON
+  files: [application.yaml, application.yml, application.properties, application-*.yaml, application-*.yml, application-*.properties]
+  folders: [., ./config, ./config/*]
+  instead: [--spring.config.location, -Dspring.config.location]
+  paths: [SPRING_CONFIG_LOCATION, SPRING_CONFIG_ADDITIONAL_LOCATION, SPRING_CONFIG_IMPORT]
+  spelling: relaxed
   unit: ms
-  source: https://docs.spring.io/spring-boot/reference/web/graceful-shutdown.html
-- program: Quarkus
+  source: https://docs.spring.io/spring-boot/reference/web/graceful-shutdown.html; https://docs.spring.io/spring-boot/reference/features/external-config.html
+- name: Quarkus
   runtime: java
-  flags: [-Dquarkus.shutdown.timeout]
-  options: [JAVA_TOOL_OPTIONS, JDK_JAVA_OPTIONS]
-  variables: [QUARKUS_SHUTDOWN_TIMEOUT]
-  settings: [quarkus.shutdown.timeout]
-  files: [application.properties]
-  source: https://quarkus.io/guides/lifecycle#graceful-shutdown
-- program: .NET's host
+  time: {flags: [-Dquarkus.shutdown.timeout], variables: [QUARKUS_SHUTDOWN_TIMEOUT], keys: [quarkus.shutdown.timeout]}
+  profile: {flags: [-Dquarkus.profile], variables: [QUARKUS_PROFILE], keys: [quarkus.profile], default: prod}
+  profile_key: "%*."
+  options: [JDK_JAVA_OPTIONS, JAVA_TOOL_OPTIONS]
+  files: [application.yaml, application.yml, application.properties, application-*.properties]
+  folders: [./config]
+  paths: [QUARKUS_CONFIG_LOCATIONS]
+  spelling: relaxed
+  source: https://quarkus.io/guides/lifecycle#graceful-shutdown; https://quarkus.io/guides/config-reference
+- name: .NET's host
   runtime: dotnet
-  flags: [--shutdownTimeoutSeconds]
-  variables: [ASPNETCORE_SHUTDOWNTIMEOUTSECONDS, DOTNET_SHUTDOWNTIMEOUTSECONDS]
+  time: {flags: [--shutdownTimeoutSeconds], variables: [ASPNETCORE_SHUTDOWNTIMEOUTSECONDS, DOTNET_SHUTDOWNTIMEOUTSECONDS]}
+  spelling: any-case
   source: https://github.com/dotnet/runtime/blob/main/src/libraries/Microsoft.Extensions.Hosting/src/HostOptions.cs
-- program: Sidekiq
+# Its own default is `development`, but images for a cluster set `production`.
+- name: Sidekiq
   runs: [sidekiq]
-  flags: [-t, --timeout]
-  settings: [":timeout", timeout]
-  files: [sidekiq.yml]
-  source: https://github.com/sidekiq/sidekiq/wiki/Deployment#overview
-- program: Celery
+  time: {flags: [-t, --timeout], keys: [timeout]}
+  profile: {flags: [-e, --environment], variables: [APP_ENV, RAILS_ENV, RACK_ENV], default: production}
+  profile_key: "*."
+  files: [sidekiq.yml, sidekiq.yml.erb]
+  folders: [./config]
+  instead: [-C, --config]
+  source: https://github.com/sidekiq/sidekiq/wiki/Deployment#overview; https://github.com/sidekiq/sidekiq/blob/main/lib/sidekiq/cli.rb
+- name: Celery
   runs: [celery]
-  flags: [--time-limit]
+  time: {flags: [--time-limit]}
   source: https://docs.celeryq.dev/en/stable/userguide/workers.html#stopping-the-worker
-- program: Puma
-  runs: [puma]
-  settings: [force_shutdown_after, worker_shutdown_timeout]
+- name: Puma
+  runs: [puma, rails server, rails s]
+  time: {keys: [force_shutdown_after, worker_shutdown_timeout]}
   files: [puma.rb]
-  source: https://puma.io/puma/Puma/DSL.html
-- program: NATS
+  folders: [./config]
+  instead: [-C, --config]
+  source: https://puma.io/puma/Puma/DSL.html; https://github.com/puma/puma/blob/master/lib/puma/configuration.rb
+- name: NATS
   runs: [nats, nats-server]
-  settings: [lame_duck_duration]
+  time: {keys: [lame_duck_duration]}
   files: [nats-server.conf]
+  instead: [-c, --config]
   hook: ldm
   source: https://github.com/nats-io/nats-server/blob/v2.11.0/server/signal.go
-- program: CoreDNS
+- name: CoreDNS
   runs: [coredns]
-  settings: [lameduck]
+  time: {keys: [lameduck]}
   files: [Corefile]
+  folders: [.]
+  instead: [-conf]
   source: https://coredns.io/plugins/health/

@@ -28,16 +28,19 @@ pub struct ConfigVolume {
 
 /// What ConfigMaps say that is of interest: a few words of programs' settings.
 const WORDS: &[&str] = &[
-    "graceful_timeout",
-    "timeout-per-shutdown-phase",
-    "quarkus.shutdown.timeout",
-    "force_shutdown_after",
-    "worker_shutdown_timeout",
+    "graceful",
+    "shutdown",
+    "Shutdown",
     "lame_duck_duration",
     "lameduck",
     ":timeout",
     "SHUTDOWN",
-    "GUNICORN_CMD_ARGS",
+    "GUNICORN",
+    "sidekiq.yml",
+    "SIDEKIQ_TIMEOUT",
+    "RAILS_ENV",
+    "SPRING_PROFILES",
+    "QUARKUS_PROFILE",
     // For hooks, and scripts that start servers.
     "DELAY",
     "DRAIN",

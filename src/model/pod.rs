@@ -228,6 +228,8 @@ pub struct Container {
     pub command: Option<Spanned<Vec<Field<String>>>>,
     /// `args`
     pub args: Option<Spanned<Vec<Field<String>>>>,
+    /// `workingDir`
+    pub working_dir: Option<Box<str>>,
     /// `env`
     pub env: Vec<EnvVar>,
     /// Whether `envFrom` has an entry.

@@ -16,6 +16,18 @@ pub(in crate::cluster) struct MountedFile<'c> {
     executable: bool,
 }
 
+/// A variable of a container, as it is written.
+pub(in crate::cluster) struct Variable<'c> {
+    /// Its name.
+    pub(in crate::cluster) name: &'c str,
+    /// Its value, with `$(NAME)` left in it; `None` if only the cluster knows it.
+    pub(in crate::cluster) text: Option<&'c str>,
+    /// Where that is written.
+    pub(in crate::cluster) place: Span,
+    /// Whether that is in a ConfigMap.
+    pub(in crate::cluster) elsewhere: bool,
+}
+
 impl Cluster<'_> {
     /// The files that a container has from ConfigMaps.
     pub(in crate::cluster) fn mounted_files(&self, container: ContainerRef<'_>) -> Vec<MountedFile<'_>> {
@@ -62,6 +74,32 @@ impl Cluster<'_> {
         let entries = maps.flat_map(|map| &map.data).map(|(_, text)| text);
         let files = self.mounted_files(container).into_iter().map(|file| file.text);
         words.chain(variables).chain(entries.chain(files).map(|text| (text.place(), text.value.as_str()))).collect()
+    }
+
+    /// The variables of a container; of two with one name the later one holds.
+    pub(in crate::cluster) fn written_variables<'c>(&'c self, container: ContainerRef<'c>) -> Vec<Variable<'c>> {
+        let written = container.container;
+        let mapped = |name, text: &'c Spanned<String>| Variable {
+            name,
+            text: Some(&text.value),
+            place: text.key,
+            elsewhere: true,
+        };
+        let maps = written.config_env.iter().filter_map(|map| self.config_map(container, map));
+        let mut all: Vec<_> = maps.flat_map(|map| &map.data).map(|(name, text)| mapped(name.as_str(), text)).collect();
+        all.extend(written.env.iter().map(|entry| {
+            let own = |text| Variable { name: &entry.name, text, place: entry.place, elsewhere: false };
+            match (&entry.value, entry.source.as_deref()) {
+                (Some(text), _) | (None, Some(EnvSource::Variables(text))) => own(Some(text.as_str())),
+                (None, Some(EnvSource::ConfigMap { name, key })) => {
+                    let data = self.config_map(container, name).map_or(&[][..], |map| &map.data);
+                    let found = data.iter().find(|(entry, _)| entry == key);
+                    found.map_or_else(|| own(None), |(_, text)| mapped(&entry.name, text))
+                }
+                (None, None) => own(None),
+            }
+        }));
+        all
     }
 
     /// The variables of a container by their names; `None` for those that only the cluster knows.

@@ -122,6 +122,9 @@ fn container(fields: &Fields<'_, '_>, pod: Node<'_>) -> Container {
         image,
         command: fields.words("command"),
         args: fields.words("args"),
+        working_dir: written(fields, "workingDir")
+            .filter(|path| !placeholder::in_text(path) && path.starts_with('/'))
+            .map(Box::from),
         env: fields.each("env", &ENV_VAR).iter().filter_map(env_var).collect(),
         env_from: !fields.items("envFrom").is_empty(),
         lifecycle: lifecycle_of(fields, &ports).map(Box::new),
