@@ -37,4 +37,6 @@ pub struct WebhookRule {
     pub operations: Vec<Field<String>>,
     /// `resources`
     pub resources: Vec<Field<String>>,
+    /// `scope`
+    pub scope: Field<String>,
 }

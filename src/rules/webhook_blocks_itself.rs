@@ -1,4 +1,4 @@
-use crate::cluster::Cluster;
+use crate::cluster::{Cluster, StrategyKind};
 use crate::finding::{Finding, Severity};
 use crate::repair::{Repair, Value};
 
@@ -7,7 +7,13 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         let (webhook, workload, namespace) = (found.webhook, found.workload, found.namespace);
         let name = webhook.name.known().map_or("", String::as_str);
         let alone = cluster.replicas_of(workload).lowest == Some(1);
-        let once = if alone { "its only pod is gone" } else { "all its pods are gone" };
+        let recreates = cluster.strategy_of(workload) == StrategyKind::Recreate;
+        let once = match (alone, recreates) {
+            (true, _) => "its only pod is gone",
+            (false, true) => "an update has stopped all its pods, as `Recreate` does",
+            (false, false) => "all its pods are gone",
+        };
+        let refuses = if found.at_binding { "refuses a node to" } else { "refuses" };
         let place = webhook.failure_policy.place().or_else(|| webhook.name.place()).unwrap_or(webhook.place.span);
         let expression = Value::map([
             ("key", "kubernetes.io/metadata.name".into()),
@@ -25,7 +31,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
             Finding::at(
                 place,
                 format!(
-                    "once {once}, webhook `{name}` refuses every new pod, also those of {} that would answer it",
+                    "once {once}, webhook `{name}` {refuses} every new pod, also those of {} that would answer it",
                     workload.title()
                 ),
             )
@@ -33,7 +39,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
             .because(workload.object.title(), "answers it, and has to pass it")
             .help(found.exemption())
             .repair(repair)
-            .severity(if alone { Severity::Error } else { Severity::Warning }),
+            .severity(if alone || recreates { Severity::Error } else { Severity::Warning }),
         );
     }
 }

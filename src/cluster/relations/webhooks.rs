@@ -9,6 +9,11 @@ use crate::model::{Body, Field, Label, Labels, Object, PortRef, Service, Service
 /// A label that each Namespace has. Source: kubernetes `pkg/apis/core/v1/defaults.go`, `SetDefaults_Namespace`.
 const NAMESPACE_NAME: &str = "kubernetes.io/metadata.name";
 
+/// The `resources` that match a new pod, and the scheduler's choice of its node.
+/// Source: apiserver `pkg/admission/plugin/webhook/predicates/rules/rules.go`, `Matcher`.
+const NEW_PODS: &[&str] = &["pods", "pods/*", "*", "*/*"];
+const BINDINGS: &[&str] = &["pods/binding", "*/binding"];
+
 /// An admission webhook that the API server asks about the pods that answer it.
 pub struct SelfBlocking<'c> {
     /// The webhook.
@@ -17,6 +22,8 @@ pub struct SelfBlocking<'c> {
     pub workload: WorkloadRef<'c>,
     /// The namespace of these pods.
     pub namespace: &'c str,
+    /// Whether they are made without it, and it is asked when they get a node.
+    pub at_binding: bool,
 }
 
 impl SelfBlocking<'_> {
@@ -51,10 +58,16 @@ impl Cluster<'_> {
                 Field::Unknown(_) => false,
             };
             let webhooks = configuration.body.iter().filter(refuses).filter(|webhook| !webhook.has_conditions);
-            webhooks.filter(|webhook| webhook.rules.iter().any(is_about_new_pods)).filter_map(move |webhook| {
+            webhooks.filter_map(move |webhook| {
+                let at_binding = !is_asked_about(webhook, NEW_PODS);
+                if at_binding && !is_asked_about_bindings(webhook) {
+                    return None;
+                }
                 let workload = self.answers(configuration, webhook)?;
                 let namespace = webhook.namespace.known()?;
-                self.must_pass(webhook, workload, namespace).then_some(SelfBlocking { webhook, workload, namespace })
+                let has_node = self.template_of(workload).is_some_and(|it| !it.spec.node_name.is_absent());
+                let is_blocked = !(at_binding && has_node) && self.must_pass(webhook, workload, namespace);
+                is_blocked.then_some(SelfBlocking { webhook, workload, namespace, at_binding })
             })
         })
     }
@@ -137,13 +150,23 @@ fn webhooks(object: &Object) -> Option<&Vec<Webhook>> {
     if let Body::Webhooks(webhooks) = &object.body { Some(webhooks) } else { None }
 }
 
-/// Whether the API server asks about each pod that is to be created.
-fn is_about_new_pods(rule: &WebhookRule) -> bool {
+/// Whether the API server asks about each pod that gets a node. A Binding does not have the labels of its pod.
+fn is_asked_about_bindings(webhook: &Webhook) -> bool {
+    is_asked_about(webhook, BINDINGS) && webhook.object_selector.as_ref().is_none_or(crate::model::Selector::is_empty)
+}
+
+fn is_asked_about(webhook: &Webhook, resources: &[&str]) -> bool {
+    webhook.rules.iter().any(|rule| is_about_new(rule, resources))
+}
+
+/// Whether a rule matches what is to be created in a namespace, by one of the ways to name it.
+fn is_about_new(rule: &WebhookRule, resources: &[&str]) -> bool {
     let has = |list: &[Field<String>], wanted: &[&str]| {
         list.iter().filter_map(Field::known).any(|value| wanted.contains(&value.as_str()))
     };
     has(&rule.groups, &["", "*"])
         && has(&rule.versions, &["v1", "*"])
         && has(&rule.operations, &["CREATE", "*"])
-        && has(&rule.resources, &["pods", "*", "*/*"])
+        && has(&rule.resources, resources)
+        && (rule.scope.is_absent() || has(std::slice::from_ref(&rule.scope), &["Namespaced", "*"]))
 }

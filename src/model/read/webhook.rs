@@ -31,5 +31,6 @@ fn rule(fields: &Fields<'_, '_>) -> WebhookRule {
         versions: fields.texts("apiVersions"),
         operations: fields.texts("operations"),
         resources: fields.texts("resources"),
+        scope: fields.text("scope"),
     }
 }
