@@ -63,12 +63,8 @@ impl Cluster<'_> {
         if matched.pods != 1 || is_alone {
             return None;
         }
-        let field = match matched.floor {
-            Floor::Autoscaler(autoscaler) => autoscaler.minimum_field().1,
-            _ => "replicas",
-        };
         let enough = budget.fewest_to_spare()?.max(self.fewest_to_lose_one(matched.workload));
-        Some(format!("set `{field}: {enough}` or more"))
+        Some(at_least(matched.floor, enough))
     }
 
     /// What to do about two budgets over the same pods.
@@ -96,23 +92,27 @@ impl Cluster<'_> {
         }
     }
 
-    /// How many pods to ask for in a field so that one may go, and to guard them unless a budget does.
-    pub fn several_advice(&self, workload: WorkloadRef<'_>, field: &str) -> String {
+    /// How many pods to ask for so that one may go, and to guard them unless a budget does.
+    pub fn several_advice(&self, workload: WorkloadRef<'_>) -> String {
         let is_guarded = self.budgets_of(workload).next().is_some();
         let guard = if is_guarded { "" } else { ", and guard them with a PodDisruptionBudget" };
-        format!("set `{field}: {}` or more{guard}", self.fewest_to_lose_one(workload))
+        format!("{}{guard}", at_least(self.replicas_of(workload).floor, self.fewest_to_lose_one(workload)))
     }
 
     /// How the only pod of a workload gets company.
     pub fn company_advice(&self, workload: WorkloadRef<'_>) -> String {
-        let field = match self.replicas_of(workload).floor {
-            Floor::Autoscaler(autoscaler) => autoscaler.minimum_field().1,
-            _ => "replicas",
-        };
-        let help = self.several_advice(workload, field);
+        let help = self.several_advice(workload);
         match self.may_run_twice(workload).obstacle() {
             None => help,
             Some(obstacle) => format!("{}, {help}", obstacle.condition()),
         }
+    }
+}
+
+/// What to write for so many pods at all times.
+fn at_least(floor: Floor<'_>, pods: i64) -> String {
+    match floor {
+        Floor::Autoscaler(autoscaler) => autoscaler.keep(pods).0,
+        _ => format!("set `replicas: {pods}` or more"),
     }
 }
