@@ -129,6 +129,8 @@ pub struct Cluster<'o> {
     namesakes: OnceLock<Namesakes>,
     /// The Services that admission webhooks ask.
     asked_by_webhooks: OnceLock<HashSet<u32>>,
+    /// What readiness probes ask of which program.
+    probed_programs: OnceLock<remedies::readiness::ProbedPrograms>,
     /// The Namespaces, by their names.
     namespaces: OnceLock<HashMap<String, Vec<u32>>>,
     /// The workloads with an image from `localhost`.
@@ -288,6 +290,7 @@ impl<'o> Cluster<'o> {
             reliances: objects.iter().map(|_| OnceLock::new()).collect(),
             namesakes: OnceLock::new(),
             asked_by_webhooks: OnceLock::new(),
+            probed_programs: OnceLock::new(),
             namespaces: OnceLock::new(),
             demand: Demand::default(),
             care: Care::default(),

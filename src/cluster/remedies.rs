@@ -1,6 +1,7 @@
 //! What to change: the repairs that several rules want, in terms of the fields of a manifest.
 
 mod evictions;
+pub(super) mod readiness;
 pub(super) mod selector;
 mod updates;
 mod whole;

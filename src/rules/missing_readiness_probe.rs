@@ -38,8 +38,8 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
                 .then_some(Severity::Info),
             ),
         };
-        let mut finding =
-            finding(container, &exposure, &harm).because(exposure.service.object.title(), "clients reach it here");
+        let mut finding = finding(cluster, container, &exposure, &harm)
+            .because(exposure.service.object.title(), "clients reach it here");
         finding.severity = severity;
         if finds_peers(container, &exposure) {
             let first =
@@ -55,7 +55,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         let service = exposure.service.title();
         let harm = format!("the moment its process starts, and may be the one that {service} sends requests to");
         out.push(
-            finding(container, &exposure, &harm)
+            finding(cluster, container, &exposure, &harm)
                 .because(exposure.service.object.title(), "no container declares its port")
                 .severity(Severity::Info),
         );
@@ -69,9 +69,9 @@ fn finds_peers(container: ContainerRef<'_>, exposure: &Exposure<'_>) -> bool {
     container.workload.is_stateful() && service.is_headless() && service.publishes_not_ready().is_none()
 }
 
-fn finding(container: ContainerRef<'_>, exposure: &Exposure<'_>, harm: &str) -> Finding {
+fn finding(cluster: &Cluster, container: ContainerRef<'_>, exposure: &Exposure<'_>, harm: &str) -> Finding {
     Finding::at(container.title(), format!("container `{}` is Ready {harm}", container.name()))
         .label("no readinessProbe")
-        .help(container.readiness_advice(exposure.service))
+        .help(cluster.readiness_advice(container, exposure.service))
         .about(container.subject())
 }

@@ -397,7 +397,7 @@ fn away(adviser: &Adviser<'_>, subject: &Subject, played: &Played) -> Vec<Item> 
             !is_probed && !exposure.service.is_udp() && !cluster.answers_at_once(*container)
         })?;
         let what = "new pods count as ready, and get requests, before they can answer".to_owned();
-        let advice = container.readiness_advice(exposure.service);
+        let advice = cluster.readiness_advice(container, exposure.service);
         Some((what, advice, "missing-readiness-probe", Some(container.title())))
     });
     away.extend(early.map(|early| item(adviser, id, workload, early)));

@@ -1,17 +1,15 @@
-//! What probes come to: how long they wait, whether two of them ask the same, and what one could ask.
+//! What probes come to: how long they wait, and whether two of them ask the same.
 
 use std::sync::LazyLock;
 use std::time::Duration;
 
 use serde::Deserialize;
 
-use super::sibling::is_for_work;
 use crate::cluster::platform::data::{self, QUICK_STARTERS, holds};
 use crate::cluster::platform::image::{Image, stands_aside};
-use crate::cluster::relations::exposure::{is_port, probes};
-use crate::cluster::{Cluster, ContainerRef, Of};
+use crate::cluster::{Cluster, ContainerRef};
 use crate::hook::{self, Handler, Variable};
-use crate::model::{Action, Container, ContainerPort, Field, PortRef, Probe, Service, ServicePort};
+use crate::model::{Action, Field, PortRef, Probe};
 
 /// Source: kubernetes `pkg/apis/core/v1/defaults.go`, `SetDefaults_Probe`: for 0 as well.
 const DEFAULT_PERIOD: i64 = 10;
@@ -28,37 +26,20 @@ type Header = (Field<String>, Field<String>);
 /// A row of `data/other-protocols.yaml`, where its fields are explained.
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
-struct Protocol {
-    name: String,
-    port: Option<i64>,
+pub(in crate::cluster) struct Protocol {
+    pub name: String,
+    pub port: Option<i64>,
     #[expect(dead_code, reason = "for readers of the list")]
     source: String,
 }
 
-static OTHER_PROTOCOLS: LazyLock<Vec<Protocol>> =
+pub(in crate::cluster) static OTHER_PROTOCOLS: LazyLock<Vec<Protocol>> =
     LazyLock::new(|| data::rows(include_str!("../../../data/other-protocols.yaml")));
 
 /// Whether a port is called after a protocol that is not HTTP, and does not carry it.
 pub(in crate::cluster) fn is_other_protocol(name: &str) -> bool {
     let name = name.strip_prefix("tcp-").unwrap_or(name);
     OTHER_PROTOCOLS.iter().any(|row| row.port.is_some() && row.name == name)
-}
-
-/// The port that a container declares for its work, if any, and its number.
-fn work_port(container: &Container) -> Option<(&ContainerPort, i64)> {
-    let is_tcp = |port: &&ContainerPort| port.protocol.known().is_none_or(|protocol| protocol == "TCP");
-    let mut ports = container.ports.iter().filter(is_tcp).filter(|port| is_for_work(port));
-    ports.find_map(|port| Some((port, *port.port.known()?)))
-}
-
-/// The number on which a container gets what comes to a Service's port, and where it declares that.
-fn target<'c>(container: &'c Container, port: &ServicePort) -> Option<(Option<&'c ContainerPort>, i64)> {
-    let target = port.target_port()?;
-    let declared = container.ports.iter().find(|declared| is_port(declared, &target));
-    match target {
-        PortRef::Number(number) => Some((declared, number)),
-        PortRef::Name(_) => Some((declared, *declared?.port.known()?)),
-    }
 }
 
 impl Cluster<'_> {
@@ -91,56 +72,6 @@ impl Cluster<'_> {
             Some((other, probes.into_iter().flatten().filter_map(Probe::succeeds_after).max()?))
         });
         held.max_by_key(|(_, seconds)| *seconds).filter(|(_, seconds)| *seconds >= own.max(ENOUGH))
-    }
-}
-
-impl ContainerRef<'_> {
-    /// How to find out whether the container answers a Service's requests, in one step.
-    pub fn readiness_advice(self, service: Of<'_, Service>) -> String {
-        let targets = service.body.traffic_ports().filter_map(|port| Some((target(self.container, port)?, Some(port))));
-        // What the container does not declare may be the port of another one.
-        let target = targets.min_by_key(|((declared, _), _)| declared.is_none());
-        let work_port = || work_port(self.container).map(|(port, number)| ((Some(port), number), None));
-        let Some(((port, number), from)) = target.or_else(work_port) else {
-            return "add a `readinessProbe` that succeeds once it can answer".to_owned();
-        };
-        let add = "add a `readinessProbe` that succeeds once it can answer";
-        // Only the Service says so, and a probe where nobody listens never succeeds.
-        if port.is_none() && !probes(self, &PortRef::Number(number)) {
-            return format!("if it listens on port {number}, which it does not declare, {add} there");
-        }
-        // Ports are named after their protocol, perhaps with more behind a dash.
-        let names = [port.and_then(|port| port.name.known()), from.and_then(|port| port.name.known())];
-        let protocols = || names.iter().flatten().map(|name| name.split('-').next().unwrap_or(""));
-        let numbers = [Some(number), from.and_then(|port| port.port.known().copied())];
-        let is_other = |row: &Protocol| {
-            protocols().any(|protocol| row.name == protocol) || row.port.is_some() && numbers.contains(&row.port)
-        };
-        let connect = format!("`tcpSocket: {{port: {number}}}`");
-        if protocols().any(|protocol| protocol == "grpc") {
-            format!("{add}: `grpc: {{port: {number}}}` if it has the gRPC health service, else {connect}")
-        } else if !protocols().any(|protocol| protocol.starts_with("http")) && OTHER_PROTOCOLS.iter().any(is_other) {
-            format!("{add}, such as {connect}")
-        } else if let Some(request) = self.known_request(number) {
-            format!("{add}, such as `httpGet: {{{request}}}`, which its other probe asks for")
-        } else {
-            format!("{add}: an `httpGet` for a path that tells, or at least {connect}")
-        }
-    }
-
-    /// What another probe of the container asks for, best at a certain port: a path is there at its own port alone.
-    fn known_request(self, wanted: i64) -> Option<String> {
-        let probes = [&self.container.startup, &self.container.liveness].into_iter().flatten();
-        let asked = probes.filter_map(|probe| match &probe.action.as_ref()?.value {
-            Action::HttpGet { path, port, scheme, .. } => {
-                let scheme = scheme.known().filter(|scheme| *scheme != "HTTP");
-                Some((path.known()?, self.number_of(port.known()?)?, scheme))
-            }
-            _ => None,
-        });
-        let (path, port, scheme) = asked.min_by_key(|(_, port, _)| *port != wanted)?;
-        let scheme = scheme.map_or_else(String::new, |scheme| format!(", scheme: {scheme}"));
-        Some(format!("path: {path}, port: {port}{scheme}"))
     }
 }
 

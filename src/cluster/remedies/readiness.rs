@@ -1,0 +1,120 @@
+//! What a readiness probe could ask, in words.
+
+use foldhash::HashMap;
+
+use crate::cluster::numbers::probing::{OTHER_PROTOCOLS, Protocol};
+use crate::cluster::numbers::sibling::is_for_work;
+use crate::cluster::relations::exposure::{is_port, probes};
+use crate::cluster::{Cluster, ContainerRef, Distance, Of, WorkloadRef};
+use crate::model::{Action, Container, ContainerPort, PortRef, Probe, Service, ServicePort};
+
+/// Among how many containers of one program the nearest is looked for: thousands may have the same image.
+const ENOUGH_TWINS: usize = 16;
+
+/// By a program and its port, the workloads that have a readiness probe there, and what that asks for.
+pub(in crate::cluster) type ProbedPrograms = HashMap<(Vec<String>, i64), Vec<(u32, String)>>;
+
+impl Cluster<'_> {
+    /// How to find out whether a container answers a Service's requests, in one step.
+    pub fn readiness_advice(&self, container: ContainerRef<'_>, service: Of<'_, Service>) -> String {
+        let targets =
+            service.body.traffic_ports().filter_map(|port| Some((target(container.container, port)?, Some(port))));
+        // What the container does not declare may be the port of another one.
+        let target = targets.min_by_key(|((declared, _), _)| declared.is_none());
+        let work_port = || work_port(container.container).map(|(port, number)| ((Some(port), number), None));
+        let Some(((port, number), from)) = target.or_else(work_port) else {
+            return "add a `readinessProbe` that succeeds once it can answer".to_owned();
+        };
+        let add = "add a `readinessProbe` that succeeds once it can answer";
+        // Only the Service says so, and a probe where nobody listens never succeeds.
+        if port.is_none() && !probes(container, &PortRef::Number(number)) {
+            return format!("if it listens on port {number}, which it does not declare, {add} there");
+        }
+        // Ports are named after their protocol, perhaps with more behind a dash.
+        let names = [port.and_then(|port| port.name.known()), from.and_then(|port| port.name.known())];
+        let protocols = || names.iter().flatten().map(|name| name.split('-').next().unwrap_or(""));
+        let numbers = [Some(number), from.and_then(|port| port.port.known().copied())];
+        let is_other = |row: &Protocol| {
+            protocols().any(|protocol| row.name == protocol) || row.port.is_some() && numbers.contains(&row.port)
+        };
+        let connect = format!("`tcpSocket: {{port: {number}}}`");
+        if protocols().any(|protocol| protocol == "grpc") {
+            format!("{add}: `grpc: {{port: {number}}}` if it has the gRPC health service, else {connect}")
+        } else if !protocols().any(|protocol| protocol.starts_with("http")) && OTHER_PROTOCOLS.iter().any(is_other) {
+            format!("{add}, such as {connect}")
+        } else if let Some(request) = other_request(container, number) {
+            format!("{add}, such as {request}, which its other probe asks for")
+        } else if let Some((request, twin)) = self.request_of_twin(container, number) {
+            format!("{add}, such as {request}, which {} asks of the same image", twin.title())
+        } else {
+            format!("{add}: an `httpGet` for a path that tells, or at least {connect}")
+        }
+    }
+
+    /// What the readiness probe of a container near by asks for at a port, if that runs the same program.
+    fn request_of_twin<'c>(&'c self, container: ContainerRef<'c>, port: i64) -> Option<(String, WorkloadRef<'c>)> {
+        let twins = self.probed_programs.get_or_init(|| self.find_probed()).get(&program(container, port)?)?;
+        let near = twins.iter().filter_map(|(id, request)| {
+            let twin = self.workload(*id)?;
+            let distance = self.distance(twin.object, container.workload.object);
+            (distance <= Distance::Near).then_some((distance, request, twin))
+        });
+        let (_, request, twin) = near.take(ENOUGH_TWINS).min_by_key(|(distance, ..)| *distance)?;
+        Some((request.clone(), twin))
+    }
+
+    fn find_probed(&self) -> ProbedPrograms {
+        let workloads = self.all.workloads.iter().filter_map(|&id| self.workload(id));
+        let mut probed = ProbedPrograms::default();
+        for container in workloads.flat_map(|workload| self.containers(workload)) {
+            let asked = container.readiness.as_deref().and_then(|probe| request(container, probe));
+            let Some((port, request)) = asked else { continue };
+            let Some(program) = program(container, port) else { continue };
+            probed.entry(program).or_default().push((container.workload.id, request));
+        }
+        probed
+    }
+}
+
+/// What tells which paths a container serves. Images without an owner, such as `nginx`, serve whatever they are given.
+fn program(container: ContainerRef<'_>, port: i64) -> Option<(Vec<String>, i64)> {
+    let image = container.container.image().filter(|image| image.contains('/') && !image.contains("library/"))?;
+    let volumes = container.container.volumes.iter().map(|volume| Some(volume.as_str()));
+    let words = [Some(image)].into_iter().chain(container.container.words()).chain(volumes);
+    Some((words.map(|word| word.map(str::to_owned)).collect::<Option<_>>()?, port))
+}
+
+/// What another probe of a container asks for, best at a certain port: a path is there at its own port alone.
+fn other_request(container: ContainerRef<'_>, wanted: i64) -> Option<String> {
+    let probes = [&container.container.startup, &container.container.liveness].into_iter().flatten();
+    let asked = probes.filter_map(|probe| request(container, probe));
+    asked.min_by_key(|(port, _)| *port != wanted).map(|(_, request)| request)
+}
+
+/// The port that a probe asks by HTTP, and how to ask the same. Headers may hold secrets, so that they are only named.
+fn request(container: ContainerRef<'_>, probe: &Probe) -> Option<(i64, String)> {
+    let Action::HttpGet { path, port, scheme, host, headers } = &probe.action.as_ref()?.value else { return None };
+    let (path, port) = (path.known()?, container.number_of(port.known()?)?);
+    let scheme = scheme.known().filter(|scheme| *scheme != "HTTP");
+    let scheme = scheme.map_or_else(String::new, |scheme| format!(", scheme: {scheme}"));
+    let host = host.known().map_or_else(String::new, |host| format!(", host: {host}"));
+    let headers = if headers.is_empty() { "" } else { " with the same `httpHeaders`" };
+    Some((port, format!("`httpGet: {{path: {path}, port: {port}{scheme}{host}}}`{headers}")))
+}
+
+/// The port that a container declares for its work, if any, and its number.
+fn work_port(container: &Container) -> Option<(&ContainerPort, i64)> {
+    let is_tcp = |port: &&ContainerPort| port.protocol.known().is_none_or(|protocol| protocol == "TCP");
+    let mut ports = container.ports.iter().filter(is_tcp).filter(|port| is_for_work(port));
+    ports.find_map(|port| Some((port, *port.port.known()?)))
+}
+
+/// The number on which a container gets what comes to a Service's port, and where it declares that.
+fn target<'c>(container: &'c Container, port: &ServicePort) -> Option<(Option<&'c ContainerPort>, i64)> {
+    let target = port.target_port()?;
+    let declared = container.ports.iter().find(|declared| is_port(declared, &target));
+    match target {
+        PortRef::Number(number) => Some((declared, number)),
+        PortRef::Name(_) => Some((declared, *declared?.port.known()?)),
+    }
+}
