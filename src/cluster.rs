@@ -137,6 +137,8 @@ pub struct Cluster<'o> {
     from_localhost: OnceLock<Vec<u32>>,
     /// The ServiceMonitors.
     monitors: OnceLock<ByFolder>,
+    /// The APIServices.
+    api_services: OnceLock<ByFolder>,
     /// The kustomizations.
     kustomizations: OnceLock<ByFolder>,
     /// Whether one of them writes labels into selectors.
@@ -304,6 +306,7 @@ impl<'o> Cluster<'o> {
             syncs: Vec::new(),
             own_syncs: HashMap::default(),
             monitors: OnceLock::new(),
+            api_services: OnceLock::new(),
             from_localhost: OnceLock::new(),
             kustomizations: OnceLock::new(),
             labels_selectors: OnceLock::new(),

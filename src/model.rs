@@ -46,8 +46,8 @@ pub use scaling::{Autoscaler, AutoscalerKind, Budget, TargetRef, Trigger, Vertic
 pub use selector::{Expression, Operator, Selector};
 pub use served::{ApiVersion, Gone, NEWER, Served, gone_with, served, served_in};
 pub use service::{
-    Backend, Gateway, GatewayReference, Namespace, PersistentVolume, PersistentVolumeClaim, PriorityClass, Route,
-    Service, ServiceMonitor, ServicePort, StorageClass,
+    ApiService, Backend, Gateway, GatewayReference, Namespace, PersistentVolume, PersistentVolumeClaim, PriorityClass,
+    Route, Service, ServiceMonitor, ServicePort, StorageClass,
 };
 pub(crate) use spelling::typing_mistakes;
 pub use webhook::{Webhook, WebhookRule};
@@ -79,7 +79,12 @@ impl Object {
     pub fn is_analysed(&self) -> bool {
         let is_aside = matches!(
             self.body,
-            Body::Delivery(_) | Body::Gateway(_) | Body::StorageClass(_) | Body::PriorityClass(_) | Body::Other
+            Body::ApiService(_)
+                | Body::Delivery(_)
+                | Body::Gateway(_)
+                | Body::StorageClass(_)
+                | Body::PriorityClass(_)
+                | Body::Other
         );
         !is_aside || self.misnamed.is_some()
     }
@@ -175,6 +180,8 @@ pub enum Body {
     Delivery(Box<Delivery>),
     /// `ServiceMonitor`
     ServiceMonitor(Box<ServiceMonitor>),
+    /// `APIService`: it says which Service the API server asks, and no rule speaks of it.
+    ApiService(Box<ApiService>),
     /// A custom resource, or a kind that does not matter here.
     Other,
 }

@@ -24,7 +24,7 @@ pub fn is_custom(group: &str) -> bool {
 /// Kinds that make, select, guard or scale pods, lead to them, or change them, in any group. Sorted.
 #[rustfmt::skip]
 const RELEVANT: &[&str] = &[
-    "Application", "ApplicationSet", "CloneSet", "Component", "CronJob", "DaemonSet", "Deployment", "DeploymentConfig", "GRPCRoute", "Gateway", "GitRepository", "HTTPRoute",
+    "APIService", "Application", "ApplicationSet", "CloneSet", "Component", "CronJob", "DaemonSet", "Deployment", "DeploymentConfig", "GRPCRoute", "Gateway", "GitRepository", "HTTPRoute",
     "HTTPScaledObject", "HorizontalPodAutoscaler", "Ingress", "Job", "Kustomization", "MutatingWebhookConfiguration", "Namespace", "PersistentVolume", "PersistentVolumeClaim", "Pod", "PodDisruptionBudget",
     "PriorityClass", "ReplicaSet", "ReplicationController", "Rollout", "Route", "ScaledObject", "Service", "ServiceMonitor", "StatefulSet", "StorageClass", "TCPRoute",
     "TLSRoute", "TargetGroupBinding", "UDPRoute", "ValidatingWebhookConfiguration", "VerticalPodAutoscaler", "VirtualService",
@@ -59,6 +59,7 @@ pub(super) enum Kind {
     ArgoApplication,
     ArgoApplicationSet,
     ServiceMonitor,
+    ApiService,
     Other,
 }
 
@@ -109,6 +110,7 @@ impl Kind {
             ("argoproj.io", "Application") => Self::ArgoApplication,
             ("argoproj.io", "ApplicationSet") => Self::ArgoApplicationSet,
             ("monitoring.coreos.com", "ServiceMonitor") => Self::ServiceMonitor,
+            ("apiregistration.k8s.io", "APIService") => Self::ApiService,
             _ => Self::Other,
         }
     }

@@ -292,6 +292,7 @@ fn rules(kind: Kind) -> (Schema, &'static Mapping) {
         | Kind::ArgoApplication
         | Kind::ArgoApplicationSet
         | Kind::ServiceMonitor
+        | Kind::ApiService
         | Kind::StorageClass
         | Kind::PriorityClass
         | Kind::Other => (Schema::Custom, &CUSTOM),
@@ -385,6 +386,7 @@ fn body(kind: Kind, object: &Fields<'_, '_>, metadata: &Metadata, api_version: &
         Kind::ArgoApplication => Body::Delivery(Box::new(delivery::argo(object))),
         Kind::ArgoApplicationSet => Body::Delivery(Box::new(delivery::argo_set(object))),
         Kind::ServiceMonitor => Body::ServiceMonitor(Box::new(service::service_monitor(object))),
+        Kind::ApiService => Body::ApiService(Box::new(service::api_service(object))),
         Kind::Other => Body::Other,
     }
 }

@@ -118,6 +118,15 @@ pub struct ServiceMonitor {
     pub ports: Vec<String>,
 }
 
+/// An APIService.
+#[derive(Clone, Debug)]
+pub struct ApiService {
+    /// `spec.service.name`
+    pub service: Field<String>,
+    /// `spec.service.namespace`
+    pub namespace: Field<String>,
+}
+
 /// A PersistentVolumeClaim.
 #[derive(Clone, Debug)]
 pub struct PersistentVolumeClaim {

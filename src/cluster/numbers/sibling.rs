@@ -127,7 +127,8 @@ impl Cluster<'_> {
 
 /// Whether other containers or clients may send their work to a port: it is not one for metrics, health or debugging.
 pub(in crate::cluster) fn is_for_work(port: &ContainerPort) -> bool {
-    let aside = ["metric", "prom", "health", "probe", "live", "ready", "debug", "admin", "pprof", "jmx", "stat"];
+    let aside =
+        ["metric", "prom", "health", "probe", "live", "ready", "debug", "admin", "pprof", "jmx", "stat", "actuator"];
     let number = port.port.known().copied();
     !port.name.known().is_some_and(|name| aside.iter().any(|word| name.contains(word)))
         && !number.is_some_and(|number| number == 9090 || (9100..=9200).contains(&number))

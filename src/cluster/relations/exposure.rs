@@ -7,7 +7,8 @@ use crate::cluster::numbers::sibling::is_for_work;
 use crate::cluster::platform::image::{Image, is_gateway_proxy, is_sidecar};
 use crate::cluster::{Cluster, ContainerRef, Distance, Feature, Of, WorkloadRef, service as a_service};
 use crate::model::{
-    Action, Body, ContainerPort, EnvVar, PortRef, Selector, Service, ServiceMonitor, ServicePort, Spanned, WorkloadKind,
+    Action, Body, ContainerPort, EnvVar, Object, PortRef, Selector, Service, ServiceMonitor, ServicePort, Spanned,
+    WorkloadKind,
 };
 use crate::source::Span;
 
@@ -227,15 +228,28 @@ impl Cluster<'_> {
     /// Whether nobody asks a Service but who collects metrics.
     pub fn is_only_scraped(&self, service: Of<'_, Service>) -> bool {
         // Who does so comes from inside.
-        is_for_metrics(service.object.name()) && self.routes_of(service).next().is_none()
+        self.is_called_for_metrics(service) && self.routes_of(service).next().is_none()
             || self.is_for_monitor(service)
             || !service.ports.is_empty() && service.ports.iter().all(|port| self.is_scraped(service, port))
+    }
+
+    /// Whether the name of a Service says that it is for collectors, and no APIService says that it is a part of the API.
+    fn is_called_for_metrics(&self, service: Of<'_, Service>) -> bool {
+        let leads_here = |object: &Object| {
+            let Body::ApiService(api) = &object.body else { return false };
+            let is_there = |namespace: &str| api.namespace.known().is_none_or(|named| named == namespace);
+            api.service.known().is_some_and(|name| name == service.object.name())
+                && service.object.namespace().is_none_or(is_there)
+        };
+        let is_api = |body: &Body| matches!(body, Body::ApiService(_));
+        is_for_metrics(service.object.name())
+            && !self.others_near(service.object, &self.api_services, is_api).any(leads_here)
     }
 
     /// Whether a Service only offers the metrics of what is there for something else, and nothing in sight collects them.
     pub fn has_unread_metrics(&self, service: Of<'_, Service>) -> bool {
         let mut annotations = service.object.metadata.annotations.entries.iter();
-        is_for_metrics(service.object.name())
+        self.is_called_for_metrics(service)
             && self.is_inside(service)
             && !annotations.any(|label| label.key.contains("prometheus") || label.key.contains("scrape"))
             && self.workloads_of_service(service).all(|workload| !is_for_metrics(workload.object.name()))
@@ -520,6 +534,7 @@ const INSIDERS: &[&str] = &[
     "probes",
     "debug",
     "jmx",
+    "actuator",
     "peer",
     "peers",
     "gossip",

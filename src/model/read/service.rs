@@ -8,8 +8,8 @@ use crate::model::fields::{
     SERVICE, SERVICE_PORT,
 };
 use crate::model::{
-    Backend, Field, Gateway, GatewayReference, PersistentVolume, PersistentVolumeClaim, PortRef, Route, Service,
-    ServiceMonitor, ServicePort, Spanned,
+    ApiService, Backend, Field, Gateway, GatewayReference, PersistentVolume, PersistentVolumeClaim, PortRef, Route,
+    Service, ServiceMonitor, ServicePort, Spanned,
 };
 
 pub(super) fn service(object: &Fields<'_, '_>) -> Service {
@@ -196,4 +196,10 @@ pub(super) fn service_monitor(object: &Fields<'_, '_>) -> ServiceMonitor {
     };
     let ports = spec.each("endpoints", &CUSTOM).iter().filter_map(|end| end.text("port").known().cloned()).collect();
     ServiceMonitor { selector: selector(&spec, "selector"), ports }
+}
+
+pub(super) fn api_service(object: &Fields<'_, '_>) -> ApiService {
+    let service = object.fields("spec", &CUSTOM).and_then(|spec| spec.fields("service", &CUSTOM));
+    let text = |name| service.as_ref().map(|service| service.text(name)).unwrap_or_default();
+    ApiService { service: text("name"), namespace: text("namespace") }
 }
