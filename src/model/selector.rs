@@ -14,6 +14,8 @@ pub struct Selector {
     pub labels: Labels,
     /// `matchExpressions`
     pub expressions: Vec<Expression>,
+    /// Whether it holds nothing but labels, where `matchLabels` is due around them.
+    pub is_flat: bool,
 }
 
 impl Selector {

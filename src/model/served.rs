@@ -119,7 +119,9 @@ const OTHERS: &[&str] = &["PodTemplate", "PodPreset", "Node", "NodeSet", "Projec
 
 /// Groups that only Kubernetes itself has, beside those without a point: a custom resource's group needs one.
 /// Source: `apiextensions-apiserver/pkg/apis/apiextensions/validation/validation.go`, `validateCustomResourceDefinitionSpec`.
-const GROUPS: &[&str] = &["networking.k8s.io"];
+/// Below `k8s.io` the project has to approve of a group, and these have no kind that is like one of its own.
+const GROUPS: &[&str] =
+    &["networking.k8s.io", "apps.k8s.io", "autoscaling.k8s.io", "batch.k8s.io", "core.k8s.io", "policy.k8s.io"];
 
 /// What an API server of a minor version has, as a chart asks for it: `batch/v1/CronJob`.
 pub fn served_in(minor: u32) -> impl Iterator<Item = String> {
@@ -202,6 +204,8 @@ mod tests {
             ("v1", "Service.", Some(("v1", "Service"))),
             ("v1", "Configmap", Some(("v1", "ConfigMap"))),
             ("networking.k8s.io/v1", "Ingres", Some(("networking.k8s.io/v1", "Ingress"))),
+            ("apps.k8s.io/v1", "Deployment", Some(("apps/v1", "Deployment"))),
+            ("autoscaling.k8s.io/v1", "VerticalPodAutoscaler", None),
             ("apps/v1", "Deployment", None),
             ("extensions/v1beta1", "Deployment", None),
             ("serving.knative.dev/v1", "Service", None),

@@ -3,7 +3,9 @@ use crate::finding::{Finding, Severity};
 use crate::model::ProblemKind;
 
 pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
-    out.extend(cluster.problems(ProblemKind::MisspelledField).map(Finding::from));
+    let refused: Vec<_> = cluster.flat_selectors().collect();
+    let unknown = cluster.problems(ProblemKind::MisspelledField).map(Finding::from);
+    out.extend(unknown.filter(|finding| !refused.iter().any(|selector| selector.contains(finding.span))));
     let idle = cluster.problems(ProblemKind::IdleField).map(Finding::from);
     out.extend(idle.map(|finding| finding.severity(Severity::Info)));
 }

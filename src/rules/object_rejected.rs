@@ -41,6 +41,11 @@ fn finding(workload: WorkloadRef<'_>, rejection: &Rejection<'_>) -> Finding {
                 .label("no selector")
                 .help(select_new(labels))
         }
+        Rejection::FlatSelector(selector) => {
+            Finding::at(selector.place(), format!("{refused}: its `selector` has labels without `matchLabels`"))
+                .label("as a Service has them")
+                .help("move the labels to `matchLabels`")
+        }
         Rejection::OtherSelector(selector, labels) => {
             let mut wanted = selector.wanted();
             let missed = wanted.find(|(key, value)| labels.value(key) != Some(value));

@@ -16,6 +16,8 @@ use crate::source::Span;
 pub enum Rejection<'c> {
     /// It has no selector, or an empty one, where one is required. Its pods have these labels.
     NoSelector(Span, &'c Labels),
+    /// Its selector has labels without `matchLabels`: where they are dropped, it is empty.
+    FlatSelector(&'c Selector),
     /// Its selector does not match the labels of its own pods, which are written there.
     OtherSelector(&'c Selector, &'c Labels),
     /// A hook or a probe has no action, or a second one at this place.
@@ -80,6 +82,15 @@ impl Cluster<'_> {
             _ => true,
         });
         if found.is_empty() || self.may_be_patch(workload) { Vec::new() } else { found }
+    }
+
+    /// The selectors without `matchLabels` for which workloads are refused. Their labels are no news as unknown fields.
+    pub fn flat_selectors(&self) -> impl Iterator<Item = Span> {
+        let flat = self.workloads().filter(|workload| workload.selector.as_ref().is_some_and(|it| it.is_flat));
+        flat.flat_map(|workload| self.rejections(workload)).filter_map(|rejection| match rejection {
+            Rejection::FlatSelector(selector) => Some(selector.span),
+            _ => None,
+        })
     }
 
     fn init_rejection<'c>(&self, container: &'c Container) -> Option<Rejection<'c>> {
@@ -291,6 +302,7 @@ fn needs_selector(workload: WorkloadRef<'_>) -> bool {
 fn selector_rejection(workload: WorkloadRef<'_>) -> Option<Rejection<'_>> {
     let labels = &workload.body.template.as_ref()?.labels;
     match workload.body.selector.as_ref().filter(|selector| !selector.is_empty()) {
+        Some(selector) if selector.is_flat && needs_selector(workload) => Some(Rejection::FlatSelector(selector)),
         Some(selector) if selects_pods(workload.kind) && matches(selector, labels) == Match::No => {
             Some(Rejection::OtherSelector(selector, labels))
         }

@@ -145,8 +145,13 @@ fn stand_in(kind: &str, name: &str, made: &[(usize, &Object)]) -> Option<(usize,
             workload.claim_templates = template.spec.claims.len();
             template.spec.claims.clear();
         }
-        workload.selector =
-            Some(Selector { span: place, key: place, labels: template.labels.clone(), expressions: Vec::new() });
+        workload.selector = Some(Selector {
+            span: place,
+            key: place,
+            labels: template.labels.clone(),
+            expressions: Vec::new(),
+            is_flat: false,
+        });
     }
     workload.kind = made_by;
     workload.replicas = match (pods, made_by) {

@@ -11,17 +11,26 @@ pub(super) fn selector(parent: &Fields<'_, '_>, name: &str) -> Option<Selector> 
     let place = at.place();
     let unknown = Labels { block: None, entries: Vec::new(), incomplete: true };
     let Some(fields) = parent.reader().fields(at, &LABEL_SELECTOR) else {
-        return Some(Selector { span: place.span, key: place.key, labels: unknown, expressions: Vec::new() });
+        return Some(Selector {
+            span: place.span,
+            key: place.key,
+            labels: unknown,
+            expressions: Vec::new(),
+            is_flat: false,
+        });
     };
-    let labels = if holds_labels(&fields) { unknown } else { fields.labels("matchLabels") };
-    Some(Selector { span: place.span, key: place.key, labels, expressions: requirements(&fields, "matchExpressions") })
+    let has_labels = holds_labels(&fields);
+    let labels = if has_labels { unknown } else { fields.labels("matchLabels") };
+    let is_flat = has_labels && fields.entries().all(|entry| matches!(entry.value.value(), Value::Str(_)));
+    let expressions = requirements(&fields, "matchExpressions");
+    Some(Selector { span: place.span, key: place.key, labels, expressions, is_flat })
 }
 
 /// A selector that is a map of labels: a Service's, a ReplicationController's.
 pub(super) fn plain_selector(parent: &Fields<'_, '_>, name: &str) -> Option<Selector> {
     let place = parent.get(name)?.place();
     let labels = parent.labels(name);
-    Some(Selector { span: place.span, key: place.key, labels, expressions: Vec::new() })
+    Some(Selector { span: place.span, key: place.key, labels, expressions: Vec::new(), is_flat: false })
 }
 
 /// A list of requirements on labels (of a node also on fields).
