@@ -46,7 +46,7 @@ pub(crate) use platform::own_image::{OwnImages, perhaps_own};
 pub use platform::pin::Pin;
 pub use platform::process::{Blocked, Process, Starter};
 pub use platform::refusal::{AmountFault, BudgetRefusal, StrategyRefusal};
-pub use platform::rejected::Rejection;
+pub use platform::rejected::{Rejection, ZeroRejection};
 pub use platform::served::Unserved;
 pub use platform::spot::Spot;
 pub use platform::stores::{Data, Missed, Store};

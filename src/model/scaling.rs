@@ -37,6 +37,8 @@ pub struct Autoscaler {
     pub idle: Field<i64>,
     /// `triggers` of a ScaledObject.
     pub triggers: Vec<Trigger>,
+    /// Whether it is certain that all it scales by is measured in its pods: no metric is `Object` or `External`.
+    pub measures_only_pods: bool,
 }
 
 /// What a ScaledObject scales by.

@@ -1,6 +1,6 @@
-use crate::cluster::{Cluster, Rejection, WorkloadRef, select_new};
+use crate::cluster::{Cluster, Feature, Of, Rejection, WorkloadRef, ZeroRejection, select_new};
 use crate::finding::{Finding, Severity};
-use crate::model::{Actions, Spanned};
+use crate::model::{Actions, Autoscaler, Spanned};
 
 pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
     for workload in cluster.workloads() {
@@ -16,7 +16,10 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         out.push(misnamed(&refused, name).about(object.subject()));
     }
     for autoscaler in cluster.autoscalers() {
-        let Some((field, due)) = autoscaler.rejection() else { continue };
+        let Some((field, due)) = autoscaler.rejection() else {
+            out.extend(to_zero(cluster, autoscaler));
+            continue;
+        };
         out.push(
             Finding::at(
                 field.place(),
@@ -31,6 +34,27 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
             .about(autoscaler.subject()),
         );
     }
+}
+
+fn to_zero(cluster: &Cluster, autoscaler: Of<'_, Autoscaler>) -> Option<Finding> {
+    let (rejection, place) = (cluster.zero_rejection(autoscaler)?, autoscaler.min.place()?);
+    let refused = format!("the API server refuses {}: `minReplicas: 0`", autoscaler.title());
+    Some(match rejection {
+        ZeroRejection::NoMetric => {
+            Finding::at(place, format!("{refused} needs a metric of type `Object` or `External`"))
+                .label("nothing to measure without pods")
+                .help("write `minReplicas: 1` or more")
+                .about(autoscaler.subject())
+        }
+        // Who has a metric for it mostly has the gate, too. So this has no subject, and other rules still speak.
+        ZeroRejection::Gated => {
+            let needs = Feature::HpaScaleToZero.needs();
+            Finding::at(place, format!("{refused} {needs}, unless the feature gate `HPAScaleToZero` is on"))
+                .label("off by default")
+                .help("write `minReplicas: 1` or more, unless the cluster has that gate")
+                .severity(Severity::Info)
+        }
+    })
 }
 
 fn finding(workload: WorkloadRef<'_>, rejection: &Rejection<'_>) -> Finding {

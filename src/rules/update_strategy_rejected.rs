@@ -15,6 +15,12 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
                     .help(format!("write `type: {meant}`"))
                     .repair(set_here(Repair::risky(format!("write `type: {meant}`")), written, meant))
             }
+            StrategyRefusal::Gated(written) => Finding::at(
+                written.place(),
+                format!("{refused}: a {kind} has no strategy `Recreate`, unless the feature gate `StatefulSetRecreateStrategy` is on"),
+            )
+            .label("off by default")
+            .help("write `type: RollingUpdate`; with the gate, every update stops all pods before a new one starts"),
             StrategyRefusal::Block(block, written) => Finding::at(
                 block.key,
                 format!("{refused}: `rollingUpdate` may not stand beside `type: {}`", written.value),

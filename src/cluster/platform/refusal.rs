@@ -2,7 +2,7 @@
 //! Source: kubernetes `pkg/apis/policy/validation/validation.go`, `pkg/apis/apps/validation/validation.go` and
 //! `pkg/apis/apps/v1/defaults.go`.
 
-use crate::cluster::{Cluster, Of, WorkloadRef};
+use crate::cluster::{Cluster, Feature, Of, WorkloadRef};
 use crate::model::{Amount, Budget, Field, Rolling, Spanned, WorkloadKind, typing_mistakes};
 use crate::policy::Version;
 use crate::source::Span;
@@ -13,7 +13,7 @@ const V1BETA1_BUDGETS_REMOVED: Version = Version::new(1, 25);
 const UNHEALTHY_POLICY: Version = Version::new(1, 27);
 /// KEP-961: older API servers drop a StatefulSet's `maxUnavailable` before they validate, but for 1.35.0 to 1.35.3.
 const STATEFUL_SET_UNAVAILABLE: Version = Version::new(1, 37);
-/// KEP-3541: alpha, so the API server may accept it.
+/// KEP-3541: from here on there is a feature gate for it.
 const STATEFUL_SET_RECREATE: Version = Version::new(1, 37);
 /// KEP-1591: older API servers drop a DaemonSet's `maxSurge` before they validate.
 const DAEMON_SET_SURGE: Version = Version::new(1, 22);
@@ -60,6 +60,8 @@ impl AmountFault {
 pub enum StrategyRefusal<'c> {
     /// A type that the kind does not have, those that it has, and which of them was probably meant.
     Kind(&'c Spanned<String>, [&'static str; 2], &'static str),
+    /// `Recreate` of a StatefulSet, which this version has behind a feature gate.
+    Gated(&'c Spanned<String>),
     /// `rollingUpdate` beside another type.
     Block(&'c Spanned<()>, &'c Spanned<String>),
     /// An amount, by its field.
@@ -122,7 +124,12 @@ impl Cluster<'_> {
             Some(kind) if !legal.contains(&kind.value.as_str()) => {
                 let coming = kind.value == "Recreate" && self.kubernetes() >= STATEFUL_SET_RECREATE;
                 let coming = coming && body.kind == WorkloadKind::StatefulSet;
-                (!coming).then_some(StrategyRefusal::Kind(kind, legal, meant(&kind.value, legal)))
+                if coming {
+                    let is_accepted = self.has(Feature::StatefulSetRecreate) || self.is_live(workload.id);
+                    (!is_accepted).then_some(StrategyRefusal::Gated(kind))
+                } else {
+                    Some(StrategyRefusal::Kind(kind, legal, meant(&kind.value, legal)))
+                }
             }
             Some(kind) if kind.value != "RollingUpdate" => {
                 // A DaemonSet's block is ignored, not refused.

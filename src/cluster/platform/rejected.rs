@@ -183,13 +183,38 @@ impl Cluster<'_> {
     }
 }
 
+/// Why the API server refuses `minReplicas: 0`.
+#[derive(Copy, Clone, Debug, PartialEq, Eq)]
+pub enum ZeroRejection {
+    /// Without pods there would be nothing to measure. No feature gate changes that.
+    NoMetric,
+    /// This version has it behind a feature gate.
+    Gated,
+}
+
+impl Cluster<'_> {
+    /// Why the API server refuses that a HorizontalPodAutoscaler goes down to no pod. One that a cluster has was accepted.
+    /// Source: kubernetes `pkg/apis/autoscaling/validation/validation.go`, `validateMetrics`.
+    pub fn zero_rejection(&self, autoscaler: Of<'_, Autoscaler>) -> Option<ZeroRejection> {
+        let is_zero = autoscaler.kind == AutoscalerKind::Horizontal && autoscaler.min.known() == Some(&0);
+        if !is_zero || self.is_live(autoscaler.id) || !self.is_served(autoscaler.object) {
+            return None;
+        }
+        // A patch need not repeat the metrics, or may bring them.
+        let is_whole = autoscaler.target.is_some() && !self.is_open && !self.has_kustomization_near(autoscaler.object);
+        if autoscaler.measures_only_pods && is_whole {
+            return Some(ZeroRejection::NoMetric);
+        }
+        (!self.has(Feature::HpaScaleToZero)).then_some(ZeroRejection::Gated)
+    }
+}
+
 impl<'c> Of<'c, Autoscaler> {
     /// Why the API server refuses a HorizontalPodAutoscaler: the field, and what it has to be.
     /// Source: kubernetes `pkg/apis/autoscaling/validation/validation.go`.
     pub fn rejection(&self) -> Option<(&'c Spanned<i64>, String)> {
         let (min, max) = (self.body.min.set(), self.body.max.set());
         let horizontal = self.body.kind == AutoscalerKind::Horizontal;
-        // 0 is legal from 1.37 on, and before that where somebody has set a feature gate.
         let too_few = min.filter(|min| min.value < 0).map(|min| (min, "at least 0".to_owned()));
         let crossed = max.zip(min).filter(|(max, min)| max.value < min.value);
         let crossed = crossed.map(|(max, min)| (max, format!("at least `minReplicas`, {}", min.value)));

@@ -4,7 +4,7 @@ use super::selector::selector;
 use crate::model::decode::{At, Fields};
 use crate::model::fields::{AUTOSCALER, BUDGET, CUSTOM, Mapping, SCALE_TARGET};
 use crate::model::{Autoscaler, AutoscalerKind, Budget, Field, Metadata, TargetRef, Trigger, VerticalAutoscaler};
-use crate::yaml::Value;
+use crate::yaml::{Node, Value};
 
 pub(super) fn budget(object: &Fields<'_, '_>, api_version: &str) -> Budget {
     let v1beta1 = api_version == "policy/v1beta1";
@@ -28,7 +28,7 @@ pub(super) fn budget(object: &Fields<'_, '_>, api_version: &str) -> Budget {
     }
 }
 
-pub(super) fn horizontal(object: &Fields<'_, '_>) -> Autoscaler {
+pub(super) fn horizontal(object: &Fields<'_, '_>, metadata: &Metadata) -> Autoscaler {
     let spec = object.fields("spec", &AUTOSCALER);
     if let Some(spec) = &spec {
         spec.hold(&["targetCPUUtilizationPercentage"], &[]);
@@ -40,9 +40,21 @@ pub(super) fn horizontal(object: &Fields<'_, '_>) -> Autoscaler {
         max: int("maxReplicas"),
         idle: Field::Absent,
         triggers: Vec::new(),
+        measures_only_pods: spec.as_ref().is_some_and(|spec| measures_only_pods(spec, metadata)),
         target: spec.as_ref().and_then(|spec| target_ref(spec, "scaleTargetRef", &SCALE_TARGET)),
         spec: spec.map(|spec| spec.place()),
     }
+}
+
+/// Without metrics it is the CPU. `autoscaling/v1` has the others in an annotation.
+fn measures_only_pods(spec: &Fields<'_, '_>, metadata: &Metadata) -> bool {
+    let is_of_pods = |metric: Node<'_>| {
+        let kind = metric.get("type").map(|entry| entry.value.value());
+        matches!(kind, Some(Value::Str("Resource" | "ContainerResource" | "Pods")))
+    };
+    let are_of_pods = |metrics: At<'_>| metrics.node.value() == Value::Sequence && metrics.node.items().all(is_of_pods);
+    metadata.annotations.get("autoscaling.alpha.kubernetes.io/metrics").is_none()
+        && spec.get("metrics").is_none_or(are_of_pods)
 }
 
 pub(super) fn scaled_object(object: &Fields<'_, '_>) -> Autoscaler {
@@ -60,6 +72,7 @@ pub(super) fn scaled_object(object: &Fields<'_, '_>) -> Autoscaler {
             .iter()
             .map(trigger)
             .collect(),
+        measures_only_pods: false,
         target: spec.as_ref().and_then(|spec| target_ref(spec, "scaleTargetRef", &CUSTOM)),
         spec: spec.map(|spec| spec.place()),
     }
@@ -86,6 +99,7 @@ pub(super) fn http_scaled_object(object: &Fields<'_, '_>, metadata: &Metadata) -
         max: int("max"),
         idle: Field::Absent,
         triggers: Vec::new(),
+        measures_only_pods: false,
         target,
         spec: spec.map(|spec| spec.place()),
     }
