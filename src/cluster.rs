@@ -17,7 +17,7 @@ use std::sync::OnceLock;
 use foldhash::{HashMap, HashSet};
 
 pub use handles::{ContainerRef, Of, WorkloadRef};
-pub use numbers::answers::ProbeOf;
+pub use numbers::answers::{Idle, ProbeOf};
 pub use numbers::arithmetic::{quorum_tolerance, whole_seconds};
 pub use numbers::budget::{BudgetNumbers, Limit, Matched};
 pub use numbers::countable::Uncountable;

@@ -17,6 +17,17 @@ pub enum ProbeOf {
     Liveness,
 }
 
+/// Why a probe cannot fail.
+#[derive(Copy, Clone, Debug, PartialEq, Eq)]
+pub enum Idle {
+    /// Its last command always succeeds.
+    EndsWell,
+    /// Its check is the beginning of a pipe, of which only the end counts.
+    Piped,
+    /// It looks among all processes for a word that is in its own command.
+    FindsItself,
+}
+
 impl ContainerRef<'_> {
     /// Its readiness and its liveness probe, as far as it has them.
     pub fn judging_probes(&self) -> impl Iterator<Item = (ProbeOf, &Probe)> {
@@ -41,18 +52,23 @@ impl Cluster<'_> {
 }
 
 impl Probe {
-    /// The command of a probe that cannot fail.
-    pub fn idle_command(&self) -> Option<String> {
+    /// The command of a probe that cannot fail, and why not.
+    pub fn idle_command(&self) -> Option<(String, Idle)> {
         let Action::Exec { command } = &self.action.as_ref()?.value else { return None };
         let words: Vec<&str> = command.iter().map(|word| word.known().map(String::as_str)).collect::<Option<_>>()?;
         let (program, arguments) = words.split_first()?;
         let shell = matches!(program.rsplit('/').next(), Some("sh" | "bash" | "ash" | "dash"));
-        let succeeds = match arguments {
-            [flag, script] if shell && flag.starts_with('-') && flag.ends_with('c') => ends_well(script),
-            _ => !shell && SUCCEEDING.contains(&program.rsplit('/').next()?),
+        let idle = match arguments {
+            [flag, script] if shell && flag.starts_with('-') && flag.ends_with('c') => {
+                // With `-e` the first command that fails is the last.
+                let may_leave = flag.contains('e') && script.trim().trim_end_matches(';').contains([';', '\n']);
+                if ends_well(script) && !may_leave { Idle::EndsWell } else { idle_pipe(script)? }
+            }
+            _ if !shell && SUCCEEDING.contains(&program.rsplit('/').next()?) => Idle::EndsWell,
+            _ => return None,
         };
         let text = words.join(" ");
-        succeeds.then(|| if text.chars().count() > 40 { format!("{program} …") } else { text })
+        Some((if text.chars().count() > 40 { format!("{program} …") } else { text }, idle))
     }
 }
 
@@ -70,6 +86,28 @@ fn ends_well(script: &str) -> bool {
         .any(|word| before.contains(word));
     let plain = !last.contains(['$', '`', '>', '<', '|', ')', '}']);
     succeeds && plain && !may_leave && !before.trim_end().ends_with("&&")
+}
+
+/// Why a script that is one pipe cannot fail.
+fn idle_pipe(script: &str) -> Option<Idle> {
+    let script = script.trim();
+    let script = script.strip_suffix("|| exit 1").unwrap_or(script).trim_end();
+    let script = script.strip_suffix("/dev/null").and_then(|rest| rest.trim_end().strip_suffix('>')).unwrap_or(script);
+    if script.replace("2>&1", "").contains([';', '\n', '&', '`', '(', '#', '\\']) || script.contains("||") {
+        return None;
+    }
+    let (before, last) = script.rsplit_once('|')?;
+    let (before, last): (Vec<&str>, Vec<&str>) =
+        (before.split_whitespace().collect(), last.split_whitespace().collect());
+    match (before.as_slice(), last.as_slice()) {
+        (_, ["cat"] | ["wc", "-l" | "-c"]) => Some(Idle::Piped),
+        (["ps", "aux" | "-aux" | "auxww" | "ax" | "-ef"], ["grep", word] | ["grep", "-q" | "-i", word]) => {
+            let is_plain = |c: char| c.is_ascii_alphanumeric() || "-_./".contains(c);
+            let word = word.trim_matches(['"', '\'']);
+            (word.chars().all(is_plain) && !word.starts_with('-')).then_some(Idle::FindsItself)
+        }
+        _ => None,
+    }
 }
 
 #[cfg(test)]
