@@ -30,6 +30,8 @@ pub struct PodSpec {
     pub init_containers: Vec<Container>,
     /// `terminationGracePeriodSeconds`
     pub grace_period: Field<i64>,
+    /// `activeDeadlineSeconds`
+    pub active_deadline: Field<i64>,
     /// `restartPolicy`
     pub restart_policy: Field<String>,
     /// `shareProcessNamespace`

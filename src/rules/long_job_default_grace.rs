@@ -12,7 +12,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
             out.push(running(cluster, workload));
             continue;
         }
-        let long = cluster.long_job(workload).filter(|deadline| is_default || fails && grace.seconds < *deadline);
+        let long = cluster.long_job(workload).filter(|deadline| is_default || fails && grace.seconds < deadline.value);
         let Some(deadline) = long else { continue };
         let comes_again = cluster.comes_again_soon(workload);
         let then = match fails {
@@ -20,8 +20,8 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
             true => "the job has failed for good",
             false => "its work begins anew",
         };
-        let minutes = deadline / 60;
-        let place = workload.active_deadline.place().unwrap_or_else(|| workload.object.title());
+        let minutes = deadline.value / 60;
+        let place = deadline.place();
         let mut finding = Finding::at(
             place,
             format!(

@@ -1,7 +1,7 @@
 //! Work that a pod is in the middle of when it has to go: messages of a queue, and long jobs.
 
 use crate::cluster::{Cluster, Of, WorkloadRef};
-use crate::model::{Autoscaler, Trigger};
+use crate::model::{Autoscaler, Field, Spanned, Trigger};
 
 /// Triggers of KEDA that count the messages of a queue.
 /// Source: <https://keda.sh/docs/latest/scalers/>
@@ -19,7 +19,11 @@ const QUEUES: &[&str] = &[
     "nats-jetstream",
     "pulsar",
     "rabbitmq",
-    "redis-lists",
+    "redis",
+    "redis-cluster",
+    "redis-cluster-streams",
+    "redis-sentinel",
+    "redis-sentinel-streams",
     "redis-streams",
     "solace-event-queue",
     "stan",
@@ -29,24 +33,28 @@ const QUEUES: &[&str] = &[
 const LONG: i64 = 1800;
 
 impl Cluster<'_> {
-    /// The queue by whose length a workload is scaled that nobody sends requests to.
+    /// The queue by whose length a workload that nobody sends requests to is scaled, up and down.
     pub fn queue_of<'c>(&'c self, workload: WorkloadRef<'c>) -> Option<(Of<'c, Autoscaler>, &'c Trigger)> {
         let is_queue = |trigger: &&Trigger| trigger.kind.known().is_some_and(|kind| QUEUES.contains(&kind.as_str()));
         let scaled =
             |autoscaler: Of<'c, Autoscaler>| Some((autoscaler, autoscaler.body.triggers.iter().find(is_queue)?));
-        let queue = self.autoscalers_of(workload).find_map(scaled)?;
+        let is_fixed = |it: &Of<'c, Autoscaler>| it.minimum().is_some_and(|least| it.max.known() == Some(&least));
+        let queue = self.autoscalers_of(workload).filter(|autoscaler| !is_fixed(autoscaler)).find_map(scaled)?;
         self.exposure_of(workload).is_none().then_some(queue)
     }
 
     /// For how many seconds a Job may run, if that is long, and nothing keeps its node from being drained meanwhile.
-    pub fn long_job(&self, workload: WorkloadRef<'_>) -> Option<i64> {
-        let deadline = *workload.active_deadline.known()?;
-        let annotations = &self.template_of(workload)?.annotations;
+    pub fn long_job<'c>(&'c self, workload: WorkloadRef<'c>) -> Option<&'c Spanned<i64>> {
+        let template = self.template_of(workload)?;
+        // The Job and its pods may each have one.
+        let deadlines = [&workload.body.active_deadline, &template.spec.active_deadline];
+        let deadline = deadlines.into_iter().filter_map(Field::set).min_by_key(|deadline| deadline.value)?;
+        let annotations = &template.annotations;
         let says = |key, value| annotations.value(key).is_some_and(|known| known == value);
         let stays = says("cluster-autoscaler.kubernetes.io/safe-to-evict", "false")
             || says("karpenter.sh/do-not-disrupt", "true")
             || annotations.incomplete;
-        (workload.is_job() && deadline >= LONG && !stays).then_some(deadline)
+        (workload.is_job() && deadline.value >= LONG && !stays).then_some(deadline)
     }
 
     /// Whether a CronJob does the same again within a week, as most do that go on where they stopped, or Argo CD makes a Job

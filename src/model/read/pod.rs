@@ -44,7 +44,7 @@ pub(super) fn pod_spec(reader: &Reader, at: At<'_>) -> PodSpec {
         security.hold(&["fsGroup", "runAsGroup", "runAsUser"], &["runAsNonRoot"]);
     }
     fields.hold(
-        &["activeDeadlineSeconds", "priority"],
+        &["priority"],
         &["automountServiceAccountToken", "enableServiceLinks", "hostIPC", "hostUsers", "setHostnameAsFQDN"],
     );
     fields.each("imagePullSecrets", &LOCAL_REFERENCE);
@@ -69,6 +69,7 @@ pub(super) fn pod_spec(reader: &Reader, at: At<'_>) -> PodSpec {
         containers: fields.each("containers", &CONTAINER).iter().map(|fields| container(fields, at.node)).collect(),
         init_containers: fields.each("initContainers", &CONTAINER).iter().map(|it| container(it, at.node)).collect(),
         grace_period: fields.int("terminationGracePeriodSeconds"),
+        active_deadline: fields.int("activeDeadlineSeconds"),
         restart_policy: fields.text("restartPolicy"),
         share_process_namespace: fields.boolean("shareProcessNamespace"),
         host_network: fields.boolean("hostNetwork"),
