@@ -274,7 +274,7 @@ fn what_podman_runs_is_no_error() {
 /// What a rule says first about a project, as JSON.
 fn first_finding(rule: &str, files: &[(&str, &str)]) -> serde_json::Value {
     let (_, out, _) = run(&project(files), &["--output-format", "json", "--select", rule]);
-    serde_json::from_str::<serde_json::Value>(&out).unwrap()["diagnostics"][0].take()
+    serde_json::from_str::<serde_json::Value>(&out).unwrap()["diagnostics"].get(0).cloned().unwrap_or_default()
 }
 
 const BLOCKING: &str = "apiVersion: policy/v1\nkind: PodDisruptionBudget\nmetadata: {name: tide}\n\
@@ -309,7 +309,7 @@ fn a_template_by_its_name_may_make_the_pods_of_a_service() {
             project(&[("k8s/service.yaml", service), ("k8s/tides.yaml", &other), (&format!("k8s/{name}"), &template)]);
         let (_, out, _) = run(&folder, &["--output-format", "full", "--select", "service-selects-nothing"]);
         assert_eq!(out.matches("a template: render it").count(), templates, "{out}");
-        assert_eq!(out.contains("has no endpoints"), templates == 0, "{out}");
+        assert_eq!(out.contains("selects no pod"), templates == 0, "{out}");
     }
 }
 
