@@ -33,6 +33,7 @@
 - {name: telegraf, role: aside, source: "https://docs.influxdata.com/telegraf/v1/"}
 - {name: otel-collector, role: aside, source: "https://opentelemetry.io/docs/collector/deploy/agent/"}
 - {name: opentelemetry-collector, role: aside, source: "https://opentelemetry.io/docs/collector/deploy/agent/"}
+- {name: opentelemetry-collector-contrib, role: aside, source: "https://github.com/open-telemetry/opentelemetry-collector-releases"}
 - {name: jaeger-agent, role: aside, source: "https://www.jaegertracing.io/docs/1.35/architecture/"}
 - {name: datadog-agent, role: aside, source: "https://docs.datadoghq.com/containers/kubernetes/"}
 - {name: otelcol, role: aside, source: "https://github.com/open-telemetry/opentelemetry-collector-releases"}

@@ -57,6 +57,13 @@ pub(crate) fn excerpts<'r>(report: &'r Report, diagnostic: &Diagnostic, style: &
 
     let mut clusters: Vec<Cluster> = Vec::new();
     for spot in spots.filter_map(|(label, primary)| Spot::new(report, label, primary, width)) {
+        // All that is said of a packed chart stands at the line that names it.
+        let place = |spot: &Spot<'_>| (spot.id, spot.line, spot.start, spot.end);
+        let mut known = clusters.iter_mut().flat_map(|cluster| &mut cluster.spots);
+        if let Some(same) = known.find(|known| place(known) == place(&spot) && !known.label.is_empty()) {
+            same.label = format!("{}\n{}", same.label, spot.label);
+            continue;
+        }
         match clusters.iter_mut().find(|cluster| cluster.takes(&spot)) {
             Some(cluster) => cluster.spots.push(spot),
             None => clusters.push(Cluster { spots: vec![spot] }),

@@ -24,7 +24,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
             )
             .label("no PodDisruptionBudget")
             .because(class.place(), "a folder of one node")
-            .help("add a PodDisruptionBudget with `maxUnavailable: 1`: an upgrade then waits until the pod has its data again")
+            .help(cluster.guard(workload).0)
             .about(workload.subject()),
         );
     }

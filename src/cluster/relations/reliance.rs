@@ -146,7 +146,7 @@ impl Cluster<'_> {
                     && exposure.service.body.internal_traffic_policy.known().is_none_or(|policy| policy != "Local")
             }) && self.sign_of_owner(workload).or_else(|| self.sign_in_front(workload)).is_none()
         };
-        !self.is_on_trial(workload) && !collects()
+        !self.is_on_trial(workload) && !self.can_wait(workload) && !collects()
     }
 
     /// Why somebody relies on what a finding is about, if that is a workload or one of its containers.
@@ -254,7 +254,9 @@ impl Cluster<'_> {
     }
 
     fn sign_in_itself(&self, workload: WorkloadRef<'_>) -> Option<Reliance> {
-        if let Some(controller) = self.containers(workload).find(|container| self.is_ingress_controller(*container)) {
+        // Nobody runs the chart of one as it comes.
+        let controller = self.containers(workload).find(|container| self.is_ingress_controller(*container));
+        if let Some(controller) = controller.filter(|_| !self.awaits_values) {
             return Some(Reliance::new(controller.title(), "all that comes from outside comes through it"));
         }
         let replicas = self.replicas_of(workload);

@@ -61,7 +61,7 @@ impl Merge<'_> {
                 let step = if other.api_version().is_empty() {
                     "write `apiVersion` in the object, which has none".to_owned()
                 } else if fits(other, patch) {
-                    format!("correct `{key}` in `target`, or remove it")
+                    format!("correct `{key}` in `target` if that object is meant, else remove the patch")
                 } else {
                     format!("remove the patch: it is for an object of another {key}")
                 };
