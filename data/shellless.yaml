@@ -8,11 +8,11 @@
 - {image: "*/static-debian*", but: [debug], source: "https://github.com/GoogleContainerTools/distroless#debug-images"}
 - image: "cgr.dev/chainguard/*"
   but: ["-dev"]
-  except: [wolfi-base, chainguard-base, alpine-base, busybox, bash, git, curl, maven, gradle, jenkins, sdk, glibc-openssl]
+  except: [wolfi-base, chainguard-base, alpine-base, busybox, bash, git, curl, maven, gradle, jenkins, node, sdk, glibc-openssl]
   source: https://edu.chainguard.dev/chainguard/containers/migration/migration-tips/
 - image: "chainguard/*"
   but: ["-dev"]
-  except: [wolfi-base, chainguard-base, alpine-base, busybox, bash, git, curl, maven, gradle, jenkins, sdk, glibc-openssl]
+  except: [wolfi-base, chainguard-base, alpine-base, busybox, bash, git, curl, maven, gradle, jenkins, node, sdk, glibc-openssl]
   source: https://edu.chainguard.dev/chainguard/containers/migration/migration-tips/
 - {image: "mcr.microsoft.com/dotnet/*", tags: [chiseled, distroless], source: "https://github.com/dotnet/dotnet-docker/blob/main/documentation/distroless.md"}
 - {image: "envoyproxy/envoy", tags: [distroless], source: "https://github.com/envoyproxy/envoy/blob/main/distribution/docker/Dockerfile-envoy"}

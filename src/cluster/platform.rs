@@ -8,6 +8,7 @@ pub(super) mod data;
 pub(super) mod deaf;
 pub(super) mod evict;
 pub(super) mod features;
+pub(super) mod flagger;
 pub(super) mod habits;
 pub(super) mod idle;
 pub(super) mod image;

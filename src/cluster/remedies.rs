@@ -8,6 +8,7 @@ mod whole;
 
 use std::time::Duration;
 
+use crate::cluster::platform::flagger::PRIMARY;
 use crate::cluster::platform::pin::Tie;
 use crate::cluster::relations::release::lasting;
 use crate::cluster::relations::select::{Match, matches};
@@ -172,6 +173,13 @@ impl Cluster<'_> {
         if let Some(recipe) = self.packed_by(workload.object) {
             let who = format!("`{recipe}` puts these files into an image, and whatever applies them from there");
             return (format!("{help}: {who} has to be allowed to create one"), None);
+        }
+        // Two budgets over one pod refuse every eviction.
+        if self.has_unread_budget(workload) {
+            return (format!("{help}, unless a template makes one for them"), None);
+        }
+        if self.has_canary(workload.object, workload.object.name()) {
+            return (format!("{help} as Flagger labels those that serve, with `{PRIMARY}` behind the name"), None);
         }
         // While an evicted pod has nowhere to start, its budget lets no other one go.
         match self.tie_of(workload) {

@@ -143,7 +143,9 @@ impl Machine<'_, '_> {
     }
 
     fn script(&mut self, text: &str, dialect: Dialect, positional: Vec<Value>, exits_on_error: bool) -> Effect {
-        let (list, end) = match shell::parse(text) {
+        // So one keeps Flux and Terraform from filling in a variable.
+        let text = text.replace("$${", "${");
+        let (list, end) = match shell::parse(&text) {
             Ok(list) => (list, None),
             Err(shell::Unparsed { above, mistake: Mistake::Certain }) => {
                 (above, Some(Effect::failing(Ineffective::SyntaxError)))

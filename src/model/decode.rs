@@ -386,11 +386,19 @@ impl Reader {
             self.wrong_collection(at, "a list");
             return at.spanned(vec![at.unknown()]);
         }
+        let items = self.items(at);
+        let is_variable = |item: &&At<'_>| {
+            item.node.get("name").is_some() && ["value", "valueFrom"].iter().any(|key| item.node.get(key).is_some())
+        };
+        if let Some(first) = items.iter().find(is_variable) {
+            self.wrong(*first, "a string", wording::variables());
+            return at.spanned(vec![at.unknown()]);
+        }
         let word = |item: At<'_>| match item.node.value() {
             Value::Null => item.set(String::new()),
             _ => self.string(item, placeholder::in_command),
         };
-        at.spanned(self.items(at).into_iter().map(word).collect())
+        at.spanned(items.into_iter().map(word).collect())
     }
 }
 

@@ -24,9 +24,9 @@ pub fn is_custom(group: &str) -> bool {
 /// Kinds that make, select, guard or scale pods, lead to them, or change them, in any group. Sorted.
 #[rustfmt::skip]
 const RELEVANT: &[&str] = &[
-    "APIService", "Application", "ApplicationSet", "CloneSet", "Component", "CronJob", "DaemonSet", "Deployment", "DeploymentConfig", "GRPCRoute", "Gateway", "GitRepository", "HTTPRoute",
+    "APIService", "Application", "ApplicationSet", "Canary", "CloneSet", "Component", "CronJob", "DaemonSet", "Deployment", "DeploymentConfig", "GRPCRoute", "Gateway", "GitRepository", "HTTPRoute",
     "HTTPScaledObject", "HorizontalPodAutoscaler", "Ingress", "Job", "Kustomization", "MutatingWebhookConfiguration", "Namespace", "PersistentVolume", "PersistentVolumeClaim", "Pod", "PodDisruptionBudget",
-    "PriorityClass", "ReplicaSet", "ReplicationController", "Rollout", "Route", "ScaledObject", "Service", "ServiceMonitor", "StatefulSet", "StorageClass", "TCPRoute",
+    "PriorityClass", "ReplicaSet", "ReplicationController", "ResourceQuota", "Rollout", "Route", "ScaledObject", "Service", "ServiceMonitor", "StatefulSet", "StorageClass", "TCPRoute",
     "TLSRoute", "TargetGroupBinding", "UDPRoute", "ValidatingWebhookConfiguration", "VerticalPodAutoscaler", "VirtualService",
 ];
 

@@ -131,6 +131,9 @@ fn finding(workload: WorkloadRef<'_>, rejection: &Rejection<'_>) -> Finding {
             let message = format!("{refused}: container `{}` has no image", container.name());
             let finding = Finding::at(container.title(), message).label("no `image`");
             match near {
+                Some(near) if *near == container.name() => {
+                    finding.help("put it under `initContainers`, where the container of this name is")
+                }
                 Some(near) => finding.help(format!("write `image`, or `name: {near}` if this is for that container")),
                 None => finding.help("write `image`"),
             }

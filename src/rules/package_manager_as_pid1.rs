@@ -7,6 +7,8 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         let container = process.container;
         // Behind a shell, it stands in the script.
         let place = if process.entry.shell.is_some() { process.place } else { process.head };
+        // A `command` would take the place of the image's entrypoint, which may have work of its own to do first.
+        let field = if container.command.is_none() && container.args.is_some() { "args" } else { "command" };
         let mut finding = Finding::at(
             place,
             format!(
@@ -19,7 +21,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
             Some(Starter { path, line, .. }) => format!("`{path}:{line}` starts `{manager}`"),
             None => format!("{manager} gets SIGTERM, the program does not"),
         })
-        .help("start the program itself, by the command behind the script's name in `package.json`, such as `command: [node, server.js]`")
+        .help(format!("start the program itself, by the command behind the script's name in `package.json`, such as `{field}: [node, server.js]`"))
         .about(container.subject());
         finding.timeline = cluster.timeline(container);
         out.push(finding);

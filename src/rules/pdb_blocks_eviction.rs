@@ -127,9 +127,11 @@ fn report(
         });
     let sometimes = (autoscaled || only_at_minimum) && !budget.blocks_always();
     let on_demand = numbers.matched.iter().all(starts_on_demand);
-    let vetoes: Option<Vec<_>> = numbers.matched.iter().map(|matched| cluster.drain_veto(matched.workload)).collect();
-    if let Some(veto) = vetoes.iter().flatten().next().filter(|_| matches!(amount.value, Amount::Count(_))) {
-        return finding.because(veto.annotation.place(), "its pods are meant to stay").severity(Severity::Info);
+    if let [only @ Matched { pods: 1, .. }] = numbers.matched.as_slice()
+        && matches!(amount.value, Amount::Count(_))
+        && let Some(veto) = cluster.drain_veto(only.workload)
+    {
+        return finding.because(veto.annotation.place(), "its pod is meant to stay").severity(Severity::Info);
     }
     if sometimes || deliberate || on_demand { finding.severity(Severity::Warning) } else { finding }
 }

@@ -8,14 +8,18 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         let Some(hook) = cluster.hook_of(container) else { continue };
         let Some(Ineffective::UnexpandedVariable { reference, in_shell }) = &hook.mistake else { continue };
         // Whatever fills in the other placeholders of the workload fills in this one.
-        if !*in_shell && reference.starts_with("${") && cluster.has_placeholders(container.workload) {
+        let is_filled =
+            cluster.has_placeholders(container.workload) || cluster.is_for_flux() || reference.contains(":=");
+        if !*in_shell && reference.starts_with("${") && is_filled {
             continue;
         }
         let name = reference.trim_matches(|c| "$(){}".contains(c));
+        // Flux takes braces for its own, and may leave nothing in their place.
+        let written = if cluster.is_for_flux() { format!("${name}") } else { format!("${{{name}}}") };
         let (why, help) = if *in_shell {
             (
                 format!("the shell runs a command named `{name}`, which does not exist"),
-                format!("write `${{{name}}}` instead of `{reference}`"),
+                format!("write `{written}` instead of `{reference}`"),
             )
         } else {
             (
@@ -33,7 +37,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         )
         .label(harm)
         .help(help)
-        .repair(in_shell.then(|| expanded(cluster, container, reference, name)).flatten())
+        .repair((*in_shell && !cluster.is_for_flux()).then(|| expanded(cluster, container, reference, name)).flatten())
         .about(container.subject());
         finding.timeline = cluster.timeline(container);
         out.push(finding);

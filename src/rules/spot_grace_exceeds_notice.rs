@@ -26,11 +26,11 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
             )
             .label(format!("{} is all there is", seconds(notice)))
             .because(spot.span, format!("the pods run on {}", spot.title))
-            .help(format!(
-                "shorten the delay to {} s and set `terminationGracePeriodSeconds: {}`",
-                spot.notice / 2,
-                spot.notice
-            ))
+            .help(if cluster.direct_targets(workload).next().is_some() {
+                "let the pods run on other nodes: a shorter delay would drop the load balancer's requests in each update".to_owned()
+            } else {
+                format!("shorten the delay to {} s and set `terminationGracePeriodSeconds: {}`", spot.notice / 2, spot.notice)
+            })
             .about(container.subject());
             finding.timeline = cluster.timeline(*container);
             out.push(finding);

@@ -7,6 +7,9 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         let labels = cluster.template_of(workload).and_then(|template| template.labels.block.as_ref());
         let replicas = cluster.replicas_of(workload);
         let single = replicas.lowest == Some(1) && replicas.declared == Some(1);
+        // Pods that have to be apart may leave no room for one more.
+        let is_apart = cluster.template_of(workload).is_some_and(|it| !it.spec.affinity.anti_required.is_empty());
+        let would_wait = is_apart && cluster.rollouts_of(workload).any(|numbers| numbers.unavailable == 0);
         for spread in cluster.unspread(workload) {
             let (what, label, help) = match spread.why {
                 Uncounted::NoSelector => (
@@ -41,7 +44,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
             )
             .label(label)
             .help(help)
-            .repair(repair(workload, &spread))
+            .repair(repair(workload, &spread).filter(|_| !(spread.strict && would_wait)))
             .about(workload.subject());
             if let Some(labels) = labels {
                 finding = finding.because(labels.key, "the labels of its pods");

@@ -1,6 +1,6 @@
 use crate::cluster::{Cluster, WorkloadRef};
 use crate::finding::{Finding, Severity};
-use crate::model::{DROPPED, Misplaced, Spanned};
+use crate::model::{Amount, DROPPED, Misplaced, Spanned};
 use crate::repair::Repair;
 use crate::words::count;
 
@@ -35,7 +35,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
                 } else {
                     format!("remove `{}`", setting.path)
                 })
-                .repair(repair(workload, setting));
+                .repair(repair(cluster, workload, setting));
             // What is wrong with the defaults stays wrong, so that the rules about it have to be heard.
             let is_idle = setting.is_idle || alike.is_some();
             out.push(if is_idle { finding.severity(Severity::Info) } else { finding.about(workload.subject()) });
@@ -44,8 +44,8 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
 }
 
 /// What has no effect today has it tomorrow, as its author meant it; `None` where it would begin to stop all pods at once,
-/// or to wait for somebody to delete them. Of two settings one was meant, and which is a guess.
-fn repair(workload: WorkloadRef<'_>, setting: &Misplaced) -> Option<Repair> {
+/// or to wait for room or for somebody to delete them. Of two settings one was meant, and which is a guess.
+fn repair(cluster: &Cluster, workload: WorkloadRef<'_>, setting: &Misplaced) -> Option<Repair> {
     let spec = workload.spec.as_ref()?.span;
     let from: Vec<&str> = setting.path.strip_prefix("spec.")?.split('.').collect();
     let to: Vec<&str> = setting.belongs.strip_prefix("spec.")?.split('.').collect();
@@ -57,5 +57,7 @@ fn repair(workload: WorkloadRef<'_>, setting: &Misplaced) -> Option<Repair> {
         return nothing_else.then(|| Repair::safe(format!("remove `{}`", setting.path)).remove(spec, &from));
     }
     let repair = Repair::safe(format!("move it to `{}`", setting.belongs));
-    (!setting.is_drastic).then(|| repair.relocate(spec, &from, spec, &to))
+    let needs_room = matches!(setting.amounts, Some([_, Some(Amount::Count(0) | Amount::Percent(0))]));
+    let may_wait = needs_room && (cluster.may_lack_room(workload) || cluster.keeps_apart(workload).is_some());
+    (!setting.is_drastic && !may_wait).then(|| repair.relocate(spec, &from, spec, &to))
 }

@@ -83,8 +83,11 @@ impl Cluster<'_> {
         const OF_WORK: &[&str] =
             &["job", "jobs", "prow", "tekton", "workflow", "workflows", "runner", "spark", "batch"];
         let labels = budget.body.selector.iter().flat_map(|selector| &selector.labels.entries);
-        let texts = labels.flat_map(|label| [Some(&label.key), label.value.known()]).flatten();
-        let mut words = texts.flat_map(|text| text.split(['-', '_', '.', '/']));
+        // `jobs-api` is a server.
+        let mut words = labels.flat_map(|label| {
+            let last = label.value.known().and_then(|value| value.rsplit('-').next());
+            label.key.split(['-', '_', '.', '/']).chain(last)
+        });
         self.workloads_of_budget(budget).next().is_none() && words.any(|word| OF_WORK.contains(&word))
     }
 

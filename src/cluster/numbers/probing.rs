@@ -76,6 +76,17 @@ impl Cluster<'_> {
 }
 
 impl Probe {
+    /// Whether another probe asks for the same page, and for more by a query: `/health` and `/health?ready=1`.
+    pub fn asks_less_than(&self, other: &Self) -> bool {
+        let path = |probe: &Self| match &probe.action.as_ref()?.value {
+            Action::HttpGet { path, .. } => path.known().cloned(),
+            _ => None,
+        };
+        path(self)
+            .zip(path(other))
+            .is_some_and(|(own, other)| other.split_once('?').is_some_and(|(page, _)| page == own))
+    }
+
     /// How long it waits after the container's start; `None` when that is only known later.
     pub fn starts_after(&self) -> Option<i64> {
         self.initial_delay.or(0)

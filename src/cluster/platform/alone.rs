@@ -3,7 +3,7 @@
 
 use super::image::{Image, is_sidecar};
 use crate::cluster::{Cluster, ContainerRef, WorkloadRef};
-use crate::model::{EnvVar, Spanned, Storage, Volume};
+use crate::model::{Container, EnvVar, Spanned, Storage, Volume};
 use crate::source::Span;
 
 /// Flags and variables by which controllers elect a leader, as letters alone.
@@ -98,9 +98,13 @@ fn sign_in(container: ContainerRef<'_>) -> Option<(Span, &'static str)> {
         let is_other = port.name.known().is_some_and(|name| name.contains("metrics") || name.contains("grpc"));
         port.port.known().is_some_and(|port| OF_STORES.contains(port)) && !is_other
     })?;
-    let image = own.image().map(Image::parse);
-    let is_in_front = is_sidecar(own) || image.is_some_and(|it| IN_FRONT.iter().any(|word| it.name.contains(word)));
-    (!is_in_front).then_some((port.span, "a server that listens here mostly has data of its own"))
+    (!is_in_front(own)).then_some((port.span, "a server that listens here mostly has data of its own"))
+}
+
+/// Whether a container takes the requests for another server.
+pub(super) fn is_in_front(container: &Container) -> bool {
+    let image = container.image().map(Image::parse);
+    is_sidecar(container) || image.is_some_and(|image| IN_FRONT.iter().any(|word| image.name.contains(word)))
 }
 
 /// Whether an annotation gives a pod its address, by Calico, Kube-OVN or Multus.

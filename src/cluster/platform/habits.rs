@@ -10,8 +10,20 @@ const WORKERS: &[&str] = &["celery", "sidekiq", "resque", "worker", "workers", "
 /// What takes no jobs where such words are: schedulers, and servers whose own processes are called workers.
 const OTHERS: &[&str] = &["beat", "flower", "scheduler", "nginx", "gunicorn", "uvicorn"];
 /// Programs that a server may have beside it in its container, or start for a piece of work, and that serve no clients.
-const HELPERS: &[&str] =
-    &["cron", "crond", "ffmpeg", "logrotate", "rsyslogd", "soffice", "supercronic", "syslog-ng", "syslogd"];
+const HELPERS: &[&str] = &[
+    "consul-template",
+    "cron",
+    "crond",
+    "ffmpeg",
+    "logrotate",
+    "rsyslogd",
+    "soffice",
+    "supercronic",
+    "syslog-ng",
+    "syslogd",
+    "worker",
+    "workers",
+];
 
 impl Cluster<'_> {
     /// The word of a container's command that tells that it takes jobs from a queue.

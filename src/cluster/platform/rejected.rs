@@ -289,7 +289,12 @@ fn lacks<'c>(workload: WorkloadRef<'c>) -> Vec<Rejection<'c>> {
     let bare = |containers: &'c [Container]| {
         let with_image = || containers.iter().filter(|container| !container.image.is_absent()).map(Container::name);
         let bare = containers.iter().filter(|container| container.image.is_absent() && !container.name.is_absent());
-        bare.map(|bare| Rejection::NoImage(bare, nearest(bare.name(), with_image()))).collect::<Vec<_>>()
+        bare.map(|bare| {
+            let namesake =
+                spec.init_containers.iter().find(|init| init.name() == bare.name() && !init.image.is_absent());
+            Rejection::NoImage(bare, namesake.map(Container::name).or_else(|| nearest(bare.name(), with_image())))
+        })
+        .collect::<Vec<_>>()
     };
     let mut found = bare(&spec.containers);
     let is_open = spec.restart_policy.is_absent() && works(workload) && !spec.containers.is_empty();

@@ -5,6 +5,7 @@ use std::sync::LazyLock;
 use foldhash::HashMap;
 use serde::Deserialize;
 
+use super::alone::is_in_front;
 use super::data;
 use super::image::Image;
 use crate::cluster::{Cluster, ContainerRef, WorkloadRef};
@@ -221,7 +222,8 @@ impl Cluster<'_> {
     fn data_of<'c>(&'c self, container: ContainerRef<'c>, system: &'static System) -> Data<'c> {
         let volumes = self.template_of(container.workload).map_or(&[][..], |template| &template.spec.volumes);
         let named = named_folders(container, system);
-        let folders = || named.iter().copied().chain(system.folders.iter().map(String::as_str));
+        let usual = system.folders.iter().map(String::as_str).filter(|_| named.is_empty());
+        let folders = || named.iter().copied().chain(usual.clone());
         let volume_of = |name: &String| volumes.iter().find(|volume| volume.name.known() == Some(name));
         let image = container.container.image().map(Image::parse).filter(|_| named.is_empty());
         let home_beside = |path: &str| image.and_then(|image| system.home_beside(&image, path));
@@ -229,7 +231,7 @@ impl Cluster<'_> {
             // Configuration is often mounted into the same folder.
             let files =
                 mount.volume.as_ref().and_then(volume_of).is_some_and(|volume| volume.storage == Storage::Files);
-            !files && folders().any(|folder| is_within(folder, &mount.path) || is_within(&mount.path, folder))
+            !files && folders().any(|folder| is_within(folder, &mount.path) || may_hold_data(&mount.path, folder))
         });
         let Some(mount) = mounts.clone().find(|mount| home_beside(&mount.path).is_none()).or_else(|| mounts.next())
         else {
@@ -259,7 +261,10 @@ impl Cluster<'_> {
         let below = named.iter().find_map(|folder| folder.strip_prefix(mount.path.trim_end_matches('/')));
         let below = below.unwrap_or("").trim_matches('/');
         let workload = container.workload;
-        let has_own_node = || self.keeps_apart(workload).is_some() && self.replicas_of(workload).lowest > Some(1);
+        let has_own_node = || {
+            (self.keeps_apart(workload).is_some() || self.host_port(workload).is_some())
+                && self.replicas_of(workload).lowest > Some(1)
+        };
         match volume.storage {
             _ if mount.by_pod => Data::Own,
             _ if mount.read_only => Data::Unknown,
@@ -287,21 +292,23 @@ fn without_version(name: &str) -> &str {
     let Some((program, rest)) = name.split_once('-') else { return name };
     let mut rest = rest.split('-');
     let is_number = |part: &str| part.bytes().all(|byte| byte.is_ascii_digit());
-    let is_system = |part: &str| part == "fedora" || part.contains(|c: char| c.is_ascii_digit());
+    let is_system =
+        |part: &str| ["c8s", "c9s", "c10s", "centos", "el", "fedora", "rhel"].iter().any(|name| part.starts_with(name));
     if rest.next().is_some_and(is_number) && rest.all(is_system) { program } else { name }
 }
 
 /// The system of an image of any name that listens where the server does, and has a volume where that keeps its data.
 fn system_by_habits(container: ContainerRef<'_>) -> Option<&'static System> {
-    let container = container.container;
-    if container.mounts.is_empty() {
-        return None;
-    }
-    SYSTEMS.iter().filter(|system| system.port.is_some()).find(|system| {
-        let is_for_data = |path: &str| system.folders.iter().any(|folder| is_within(path, folder));
-        container.ports.iter().any(|port| port.port.known() == system.port.as_ref())
-            && container.mounts.iter().any(|mount| is_for_data(&mount.path))
-    })
+    let own = container.container;
+    let volumes = container.workload.body.template.as_ref().map_or(&[][..], |template| &template.spec.volumes);
+    let is_of_files =
+        |name: Option<&String>| volumes.iter().any(|it| it.name.known() == name && it.storage == Storage::Files);
+    let system = SYSTEMS.iter().filter(|system| system.port.is_some()).find(|system| {
+        let is_for_data = |path: &str| system.folders.iter().any(|folder| may_hold_data(path, folder));
+        own.ports.iter().any(|port| port.port.known() == system.port.as_ref())
+            && own.mounts.iter().any(|mount| is_for_data(&mount.path) && !is_of_files(mount.volume.as_ref()))
+    });
+    system.filter(|_| !is_in_front(own))
 }
 
 fn system_of(container: ContainerRef<'_>) -> Option<&'static System> {
@@ -350,6 +357,13 @@ fn has_settings(container: ContainerRef<'_>, volumes: &[Volume]) -> bool {
     !container.config_env.is_empty()
         || container.command.is_some()
         || mounted.any(|name| volumes.iter().any(|volume| volume.name.known() == Some(name) && is_file(volume)))
+}
+
+/// Whether a path is a server's folder, or lies in it and is not called after what servers keep beside their data.
+fn may_hold_data(path: &str, folder: &str) -> bool {
+    const BESIDE: &[&str] = &["archive", "backup", "cert", "dump", "log", "ssl", "tls", "wal"];
+    let below = path.strip_prefix(folder.trim_end_matches('/')).unwrap_or("");
+    is_within(path, folder) && !BESIDE.iter().any(|word| below.contains(word))
 }
 
 /// Whether a path is a folder, or lies in it.

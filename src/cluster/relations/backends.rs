@@ -72,7 +72,10 @@ impl Cluster<'_> {
             || answers_itself(route.object)
             || ports.iter().any(|own| may_be(own, &port.value))
             || may_lead && may_take_target(route);
-        let is_certain = !may_answer && targets.next().is_none() && self.is_only_service(route.object, service);
+        let is_certain = !may_answer
+            && targets.next().is_none()
+            && self.is_only_service(route.object, service)
+            && !self.has_canary(service.object, name);
         let only = || usable().next().filter(|only| usable().count() == 1 && speaks_with(route.object, only));
         let lacks = protocol.filter(|_| usable().next().is_none());
         is_certain.then(|| {

@@ -9,7 +9,7 @@ pub(crate) use files::Purposes;
 use files::parts;
 use names::{
     ASIDE, COPIES, ENVIRONMENTS, FOR_USERS, GOLDEN, INVENTED, LOCAL, OF_COURSES, OF_LESSONS, OF_SHOWS, OF_TEACHING,
-    OF_TEST_DATA, OF_TESTS, OF_TRIALS, OF_VARIANTS, REFUSED, SHARED, TAUGHT,
+    OF_TEST_DATA, OF_TESTS, OF_TRIALS, OF_VARIANTS, REFUSED, SHARED, TAUGHT, TESTED,
 };
 
 /// What a file's manifests are for.
@@ -39,7 +39,10 @@ impl Purpose {
     /// What a variant is for, by the folders that lead to it.
     fn of_variant(folders: &str) -> Self {
         let is_own_machine = |folder: &str| ["local", "minikube"].iter().any(|name| folder.eq_ignore_ascii_case(name));
-        let is_one_of = |folder: &str| OF_VARIANTS.iter().any(|known| folder.eq_ignore_ascii_case(known));
+        let is_one_of = |folder: &str| {
+            let last = folder.rsplit('-').next().unwrap_or(folder);
+            OF_VARIANTS.iter().any(|known| last.eq_ignore_ascii_case(known))
+        };
         let mut pairs = folders.split('/').zip(folders.split('/').skip(1));
         // As RSpec has them.
         if pairs.clone().any(|pair| pair == ("spec", "fixtures")) {
@@ -71,7 +74,8 @@ impl Purpose {
         let folder = folder.to_ascii_lowercase();
         let is_test_data = || OF_TEST_DATA.contains(&folder.replace(['-', '_'], "").as_str());
         let is_end_to_end = || folder.split(['-', '_']).any(|part| part == "e2e");
-        let has_tests = ["-tests", "_tests"].iter().any(|end| folder.ends_with(end));
+        let has_tests =
+            folder.rsplit_once(['-', '_']).is_some_and(|(what, last)| last == "tests" && TESTED.contains(&what));
         if OF_TESTS.contains(&folder.as_str()) || has_tests || is_end_to_end() || is_test_data() {
             Self::Test
         } else if folder.split(['.', '-', '_']).any(|part| ASIDE.contains(&part)) || folder.ends_with("-old") {
@@ -123,7 +127,7 @@ fn trial_or_lesson(name: &str) -> Purpose {
         || is_environment(name)
         || name.starts_with("test-")
         || name.ends_with("-test")
-        || name.ends_with("-testing")
+        || name.ends_with("ci-testing")
     {
         Purpose::Trial
     } else {
@@ -230,6 +234,9 @@ mod tests {
             ("inject/fake/data/web.yaml", Purpose::Test),
             ("deploy/shop-quick-start.yaml", Purpose::Trial),
             ("helm-tests/web.yaml", Purpose::Test),
+            ("lab-tests/web.yaml", Purpose::Use),
+            ("ab-testing/web.yaml", Purpose::Use),
+            ("k8s-overlays/local/web.yaml", Purpose::Lesson),
             ("spec/fixtures/web.yaml", Purpose::Test),
             ("overlays/ci-testing/web.yaml", Purpose::Trial),
             ("starter/starter-kind.yaml", Purpose::Trial),

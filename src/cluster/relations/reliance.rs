@@ -86,9 +86,10 @@ impl Cluster<'_> {
     /// Whether a finding is about a workload that was copied from its makers, and that no way from outside leads to.
     pub fn is_as_it_came(&self, finding: &Finding) -> bool {
         const OF_OTHERS: &[&str] = &["vendor", "vendored", "upstream", "third_party", "third-party"];
-        let workload = finding.subject.object().and_then(|id| self.workload(id));
-        self.purposes.folder(finding.span).split('/').any(|folder| OF_OTHERS.contains(&folder))
-            && workload.is_some_and(|workload| self.services_of(workload).all(|service| self.is_inside(service)))
+        let Some(workload) = finding.subject.object().and_then(|id| self.workload(id)) else { return false };
+        let is_of_others = |folder: &str| OF_OTHERS.contains(&folder) && !workload.object.name().contains(folder);
+        self.purposes.folder(finding.span).split('/').any(is_of_others)
+            && self.services_of(workload).all(|service| self.is_inside(service))
     }
 
     /// Whether the owner of a project guards most of its workloads by a budget, so that one without has been forgotten.
@@ -354,7 +355,8 @@ impl Cluster<'_> {
     fn can_wait(&self, workload: WorkloadRef<'_>) -> bool {
         let images = self.containers(workload).map(|container| container.container.image());
         let names: Vec<_> = images.map(|image| image.map(|image| Image::parse(image).name)).collect();
-        let collects = || !names.is_empty() && names.iter().all(|name| name.is_some_and(stands_aside));
+        let looks_on = |name: &str| stands_aside(name) || name.ends_with("-exporter");
+        let collects = || !names.is_empty() && names.iter().all(|name| name.is_some_and(looks_on));
         names.iter().flatten().any(|name| holds(&CONSOLES, name))
             || self.containers(workload).any(|container| asks_for_console(container.container))
             || collects()

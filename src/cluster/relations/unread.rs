@@ -1,6 +1,8 @@
 //! What may be in templates that nobody has rendered, and what a refused workload will be once it is mended.
 
 use super::select::{Match, matches};
+use crate::cluster::platform::flagger::PRIMARY;
+use crate::cluster::platform::run_time::may_come_later;
 use crate::cluster::{Cluster, Distance, WorkloadRef};
 use crate::model::{Object, Selector};
 
@@ -16,6 +18,11 @@ impl Cluster<'_> {
             let name = unread.name();
             name.is_empty() || name == from.name() || selector.wanted().any(|(_, value)| value == name)
         }) || self.workloads_near(from).any(|workload| is_mislabelled_for(workload, selector))
+            || selector.wanted().any(|(key, value)| {
+                // The template may have the value that an elected member begins with.
+                may_come_later(key, &[value])
+                    || value.strip_suffix(PRIMARY).is_some_and(|name| self.has_canary(from, name))
+            })
     }
 
     /// Whether a template near a workload may be a budget for its pods.
@@ -27,10 +34,16 @@ impl Cluster<'_> {
         })
     }
 
+    /// Whether a template near a workload makes a budget, for whichever pods.
+    pub(in crate::cluster) fn has_unread_budget(&self, workload: WorkloadRef<'_>) -> bool {
+        self.unread_near(workload.object, &["PodDisruptionBudget"]).any(|unread| unread.name().is_empty())
+    }
+
     /// Whether a template without a name may be about an object near it. In a folder beside that one's, which is not called
     /// after what it holds, it is about another application.
     fn may_be_for(&self, unread: &Object, object: &Object) -> bool {
-        const FOR_ALL: &[&str] = &["pdb", "budget", "disruption", "polic", "template", "base", "common", "shared"];
+        const FOR_ALL: &[&str] =
+            &["pdb", "availab", "budget", "disruption", "polic", "template", "base", "common", "shared"];
         let (its, own) = (self.purposes.folder(unread.span), self.purposes.folder(object.span));
         let name = its.rsplit('/').next().unwrap_or(its);
         its.starts_with(own) || own.starts_with(its) || FOR_ALL.iter().any(|word| name.contains(word))

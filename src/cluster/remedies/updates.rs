@@ -1,7 +1,7 @@
 //! How an update gets past what is in its way, or leaves a pod that answers.
 
-use crate::cluster::{Cluster, Need, RolloutNumbers, ServerSideApplier, WorkloadRef};
-use crate::model::{WorkloadKind, kubectl, resource};
+use crate::cluster::{Cluster, Distance, Need, RolloutNumbers, ServerSideApplier, WorkloadRef};
+use crate::model::{Object, WorkloadKind, kubectl, resource};
 use crate::repair::Repair;
 
 /// How an update takes a pod before it starts another one.
@@ -143,6 +143,22 @@ impl Cluster<'_> {
         }
     }
 
+    /// Whether it may be that only the leader among the pods of a workload is Ready.
+    fn may_have_one_ready(&self, workload: WorkloadRef<'_>) -> bool {
+        let is_probed = self.containers(workload).any(|container| container.readiness.is_some());
+        let waits = || self.services_of(workload).any(|service| self.has_to_be_reached_unready(service));
+        is_probed && (self.elects_leader(workload) || waits())
+    }
+
+    /// Whether something may be in the way of one pod more than a workload has.
+    pub fn may_lack_room(&self, workload: WorkloadRef<'_>) -> bool {
+        let is_quota = |object: &Object| {
+            object.kind.value == "ResourceQuota" && self.distance(object, workload.object) <= Distance::Near
+        };
+        self.obstacles(workload).iter().any(|obstacle| !matches!(obstacle.need, Need::Turn))
+            || self.objects().any(is_quota)
+    }
+
     /// How a rolling update that may stop all pods leaves one: in words, and as a change.
     pub fn keep_one(&self, workload: WorkloadRef<'_>, numbers: &RolloutNumbers) -> (String, Option<Repair>) {
         let alone = numbers.replicas == 1;
@@ -152,6 +168,11 @@ impl Cluster<'_> {
             (words, repair)
         };
         match self.may_run_twice(workload).obstacle() {
+            // The update would wait for a second one to be Ready.
+            _ if !alone && self.may_have_one_ready(workload) => {
+                ("set `maxUnavailable: 1`, if pods that do not lead get Ready, too".to_owned(), None)
+            }
+            None if !alone && self.may_lack_room(workload) => one_less(),
             // Several pods may still go one by one.
             Some(_) if !alone => one_less(),
             Some(obstacle) if matches!(obstacle.need, Need::Turn) => {

@@ -274,7 +274,9 @@ fn unknown(entry: &Entry<'_>, fields: &[(&str, Shape)]) -> Problem {
         };
         return help(problem, step);
     }
-    match near::nearest(&entry.key, fields.iter().map(|(name, _)| *name)) {
+    // With a mapping, nobody has meant a list of paths.
+    let may_be = |shape: &Shape| !matches!((shape, &entry.value.value), (List(Text), Value::Map(_)));
+    match near::nearest(&entry.key, fields.iter().filter(|(_, shape)| may_be(shape)).map(|(name, _)| *name)) {
         Some(name) => help(problem, format!("write `{name}`")),
         None => help(problem, "remove it: `kustomize build` accepts no unknown field"),
     }

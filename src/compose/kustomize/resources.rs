@@ -103,9 +103,15 @@ impl<'s> Kustomize<'s> {
             Found::Nothing => {
                 self.lacks(state, entry, level, NamedAs::Component, "a component that is missing");
             }
-            _ => {
+            found => {
                 let problem = refused(entry.place, "this is a file, and a component is a folder");
-                state.problems.push(help(problem, "name the folder, or the file under `resources`"));
+                let step = match found {
+                    Found::Text(_, text) if text.contains("kind: Component") => {
+                        "name a folder that has it as its `kustomization.yaml`"
+                    }
+                    _ => "name the folder, or the file under `resources`",
+                };
+                state.problems.push(help(problem, step));
             }
         }
     }

@@ -102,6 +102,10 @@ pub(super) fn boolean(at: At<'_>) -> Wording {
     }
 }
 
+pub(super) fn variables() -> Wording {
+    Wording::only("write `env:` above it: from here on the items are variables")
+}
+
 pub(super) fn string(at: At<'_>) -> Wording {
     match at.node.value() {
         yaml::Value::Mapping if at.name == "matchLabels" => {

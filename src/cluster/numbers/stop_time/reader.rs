@@ -93,7 +93,8 @@ impl<'r> Reader<'r> {
         }
         let active = self.profiles();
         let is_open = |document: &&Document| {
-            document.profiles.as_ref().is_some_and(|own| active.is_none() || own.contains(['!', '&', '|']))
+            let may_run = |own: &str| active.is_none() && !["local", "dev", "test"].contains(&own);
+            document.profiles.as_ref().is_some_and(|own| may_run(own) || own.contains(['!', '&', '|']))
         };
         if self.last(documents.iter().filter(is_open), "", setting).is_some() {
             return None;
@@ -158,7 +159,10 @@ impl<'r> Reader<'r> {
             }
             let named = self.named_paths();
             let mut all = Vec::new();
-            for file in self.files {
+            // Spring Boot prefers properties to YAML.
+            let mut files: Vec<_> = self.files.iter().collect();
+            files.sort_by_key(|file| file.path.rsplit('.').next() == Some("properties"));
+            for file in files {
                 let (folder, name) = file.path.rsplit_once('/').unwrap_or(("", &file.path));
                 let is_named = |path: &str| named.iter().any(|written| self.leads_to(written, path));
                 let own = || self.own_file(name).filter(|_| is_named(folder) || self.looks_into(folder));

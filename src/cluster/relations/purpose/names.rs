@@ -4,7 +4,21 @@
 pub(super) const OF_TESTS: &[&str] =
     &["test", "tests", "testing", "__fixtures__", "__tests__", "conformance", "invalid", "fake", "fakes"];
 
-/// The same without dashes and underscores: `test-data`, `test_fixtures`.
+/// What stands before `-tests` in the name of such a folder. `lab-tests` may be an application.
+pub(super) const TESTED: &[&str] = &[
+    "acceptance",
+    "chart",
+    "end-to-end",
+    "functional",
+    "helm",
+    "integration",
+    "regression",
+    "smoke",
+    "template",
+    "unit",
+];
+
+/// Folders of what tests read, without dashes and underscores: `test-data`, `test_fixtures`.
 pub(super) const OF_TEST_DATA: &[&str] = &["testdata", "testfixture", "testfixtures"];
 
 /// How the names of files end that tests compare with what they get. A manifest in YAML may be called golden for its worth.
@@ -45,7 +59,7 @@ pub(super) const ASIDE: &[&str] = &[
 ];
 
 /// What copies of what ran on some day are called.
-pub(super) const COPIES: &[&str] = &["backup", "backups", "snapshot", "snapshots", "dump", "dumps"];
+pub(super) const COPIES: &[&str] = &["backup", "backups", "snapshot", "snapshots", "dump", "dumps", "evidence"];
 
 /// Folders and namespaces of what may be away for a while.
 pub(super) const OF_TRIALS: &[&str] = &[
