@@ -60,7 +60,7 @@ pub use relations::members::MissedMember;
 pub use relations::mixed::{Strangeness, Stranger};
 pub use relations::near_miss::{MissedTarget, NearMiss};
 pub use relations::overlap::Overlap;
-pub use relations::ports::{PortUser, UnknownPort, are_at_odds, is_quoted_number, port_name_mistake};
+pub use relations::ports::{PortUser, UnknownPort, are_at_odds, is_quoted_number, may_stand_for, port_name_mistake};
 pub use relations::purpose::Purpose;
 pub(crate) use relations::purpose::{is_for_users, speaks_for};
 pub use relations::release::ReleaseLabel;
@@ -139,6 +139,8 @@ pub struct Cluster<'o> {
     monitors: OnceLock<ByFolder>,
     /// The APIServices.
     api_services: OnceLock<ByFolder>,
+    /// The ResourceQuotas.
+    quotas: OnceLock<ByFolder>,
     /// The kustomizations.
     kustomizations: OnceLock<ByFolder>,
     /// Whether one of them writes labels into selectors.
@@ -308,6 +310,7 @@ impl<'o> Cluster<'o> {
             monitors: OnceLock::new(),
             api_services: OnceLock::new(),
             from_localhost: OnceLock::new(),
+            quotas: OnceLock::new(),
             kustomizations: OnceLock::new(),
             labels_selectors: OnceLock::new(),
             misspelled: OnceLock::new(),

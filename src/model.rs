@@ -82,6 +82,7 @@ impl Object {
             Body::ApiService(_)
                 | Body::Delivery(_)
                 | Body::Gateway(_)
+                | Body::Quota
                 | Body::StorageClass(_)
                 | Body::PriorityClass(_)
                 | Body::Other
@@ -166,6 +167,8 @@ pub enum Body {
     Volume(PersistentVolume),
     /// `StorageClass`: it says where volumes can be, and no rule speaks of it.
     StorageClass(StorageClass),
+    /// `ResourceQuota`: it may leave no room for one more pod, and no rule speaks of it.
+    Quota,
     /// `PriorityClass`: it says which pods give way to others, and no rule speaks of it.
     PriorityClass(PriorityClass),
     /// `Namespace`

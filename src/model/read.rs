@@ -293,6 +293,7 @@ fn rules(kind: Kind) -> (Schema, &'static Mapping) {
         | Kind::ArgoApplicationSet
         | Kind::ServiceMonitor
         | Kind::ApiService
+        | Kind::Quota
         | Kind::StorageClass
         | Kind::PriorityClass
         | Kind::Other => (Schema::Custom, &CUSTOM),
@@ -375,6 +376,7 @@ fn body(kind: Kind, object: &Fields<'_, '_>, metadata: &Metadata, api_version: &
         Kind::VerticalAutoscaler => Body::VerticalAutoscaler(Box::new(scaling::vertical(object))),
         Kind::Claim => Body::Claim(service::claim(object)),
         Kind::Volume => Body::Volume(service::volume(object)),
+        Kind::Quota => Body::Quota,
         Kind::StorageClass => Body::StorageClass(StorageClass { provisioner: object.text("provisioner") }),
         Kind::PriorityClass => Body::PriorityClass(PriorityClass { value: object.int("value") }),
         Kind::Namespace => Body::Namespace(Namespace),

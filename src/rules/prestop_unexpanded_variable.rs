@@ -7,12 +7,6 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
     for container in cluster.containers_with_hooks() {
         let Some(hook) = cluster.hook_of(container) else { continue };
         let Some(Ineffective::UnexpandedVariable { reference, in_shell }) = &hook.mistake else { continue };
-        // Whatever fills in the other placeholders of the workload fills in this one.
-        let is_filled =
-            cluster.has_placeholders(container.workload) || cluster.is_for_flux() || reference.contains(":=");
-        if !*in_shell && reference.starts_with("${") && is_filled {
-            continue;
-        }
         let name = reference.trim_matches(|c| "$(){}".contains(c));
         // Flux takes braces for its own, and may leave nothing in their place.
         let written = if cluster.is_for_flux() { format!("${name}") } else { format!("${{{name}}}") };

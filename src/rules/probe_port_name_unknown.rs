@@ -1,4 +1,4 @@
-use crate::cluster::{Cluster, ContainerRef, PortUser, is_quoted_number, port_name_mistake, unquoted};
+use crate::cluster::{Cluster, ContainerRef, PortUser, is_quoted_number, may_stand_for, port_name_mistake, unquoted};
 use crate::finding::{Finding, Severity};
 use crate::repair::Repair;
 use crate::source::Span;
@@ -80,9 +80,9 @@ fn help(container: ContainerRef<'_>, name: &str) -> String {
     }
 }
 
-/// The name that differs in case only, or the only one.
+/// The name that differs in case only, or the only one unless that is for something else.
 fn meant<'c>(container: ContainerRef<'c>, name: &str) -> Option<&'c str> {
     let names = || container.container.ports.iter().filter_map(|port| port.name.known()).map(String::as_str);
     let alike = names().find(|declared| declared.eq_ignore_ascii_case(name));
-    alike.or_else(|| names().next().filter(|_| names().nth(1).is_none()))
+    alike.or_else(|| names().next().filter(|only| names().nth(1).is_none() && may_stand_for(name, only)))
 }

@@ -181,6 +181,35 @@ fn the_options_of_one_application_say_nothing_of_another() {
 }
 
 #[test]
+fn no_fix_is_safe_that_may_keep_a_pod_from_starting_or_an_update_from_ending() {
+    use lameduck::repair::Applicability;
+    let quota = "---\napiVersion: v1\nkind: ResourceQuota\nmetadata: {name: few}\nspec: {hard: {pods: '2'}}\n";
+    let leads = "args: [--leader-elect], readinessProbe: {httpGet: {path: /leader, port: 80}}";
+    let script = |script: &str| format!("command: [sh, -c, '{script}']");
+    let table = [
+        ("recreate-downtime", "args: [serve]".to_owned(), "", Some(false)),
+        ("recreate-downtime", "args: [serve]".to_owned(), quota, None),
+        ("recreate-downtime", leads.to_owned(), "", None),
+        ("shell-wrapper-blocks-sigterm", script("migrate; serve"), "", Some(true)),
+        ("shell-wrapper-blocks-sigterm", script(". /lib.sh; serve"), "", Some(false)),
+        ("shell-wrapper-blocks-sigterm", script("serve; curl localhost/quit"), "", None),
+    ];
+    for (rule, container, more, is_safe) in table {
+        let text = format!(
+            "apiVersion: v1\nkind: Service\nmetadata: {{name: web}}\nspec: {{selector: {{app: web}}, ports: [{{port: 80}}]}}\n---\n\
+             apiVersion: apps/v1\nkind: Deployment\nmetadata: {{name: web}}\nspec:\n  replicas: 2\n  \
+             strategy: {{type: Recreate}}\n  selector: {{matchLabels: {{app: web}}}}\n  template:\n    \
+             metadata: {{labels: {{app: web}}}}\n    \
+             spec: {{containers: [{{name: web, image: 'example/web:1', {container}}}]}}\n{more}"
+        );
+        let report = lint(&[("web.yaml".to_owned(), text)], &all_rules());
+        let found = report.diagnostics.iter().find(|one| one.rule.id == rule).unwrap();
+        let safe = found.finding.repair.as_ref().map(|repair| repair.applicability == Applicability::Safe);
+        assert_eq!(safe, is_safe, "{container} {more}");
+    }
+}
+
+#[test]
 fn every_rule_has_a_fixture() {
     let fixtures = names("fixtures/rules", ".yaml");
     let missing: Vec<_> = lameduck::rules::RULES

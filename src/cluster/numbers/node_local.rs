@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use crate::cluster::platform::image::is_gateway_proxy;
-use crate::cluster::{Cluster, ContainerRef, NodeCheck, Obstacle, Of, Twice, WorkloadRef};
+use crate::cluster::{Cluster, ContainerRef, Need, NodeCheck, Obstacle, Of, Twice, WorkloadRef};
 use crate::model::Service;
 use crate::policy::Version;
 use crate::source::Span;
@@ -40,6 +40,10 @@ impl Cluster<'_> {
         let (service, policy) =
             self.services_of(workload).find_map(|service| Some((service, self.node_local_policy(service)?)))?;
         let obstacle = if let Twice::No(obstacle) = self.may_run_twice(workload) { Some(obstacle) } else { None };
+        let apart = self.keeps_apart(workload).map(|(_, term)| (term.place.place(), "its pods must not share a node"));
+        let other = apart.or_else(|| self.sign_of_one(workload));
+        let obstacle =
+            obstacle.or_else(|| other.map(|(place, why)| Obstacle { need: Need::Other, place, why: why.to_owned() }));
         Some(NodeGap { service, policy, obstacle })
     }
 

@@ -388,12 +388,21 @@ impl Cluster<'_> {
             if self.hook_asks_another(container) || self.hook_asks_nobody(container) {
                 continue;
             }
-            let Some(hook) = self.evaluate(container) else { continue };
+            let Some(hook) = self.evaluate(container).filter(|hook| !self.is_filled_in(hook, workload)) else {
+                continue;
+            };
             let known = self.has(Feature::NativeSleep) || !matches!(container.pre_stop(), Some(Action::Sleep { .. }));
             let hook = if known { hook } else { hook.failing(Ineffective::NotInKubernetes) };
             hooks.push((container.index, in_place(hook, template, container.container)));
         }
         hooks
+    }
+
+    /// Whether a hook has a `${NAME}` that Flux fills in, or whatever fills in the other placeholders of its workload.
+    fn is_filled_in(&self, hook: &Hook, workload: WorkloadRef<'_>) -> bool {
+        let Some(Ineffective::UnexpandedVariable { reference, in_shell: false }) = &hook.mistake else { return false };
+        reference.starts_with("${")
+            && (self.has_placeholders(workload) || self.is_for_flux() || reference.contains(":="))
     }
 
     fn evaluate(&self, container: ContainerRef<'_>) -> Option<Hook> {

@@ -259,7 +259,8 @@ impl Cluster<'_> {
         let other = || {
             spec.volumes.iter().find(|volume| match &volume.storage {
                 Storage::HostPath(path) => !workload.is_per_node() && !is_of_system(path) && writes(volume),
-                Storage::Other => writes(volume),
+                // That several may mount it does not say that its files are made for several.
+                Storage::Claim | Storage::Other => writes(volume),
                 _ => false,
             })
         };

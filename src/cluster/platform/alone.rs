@@ -54,7 +54,7 @@ impl Cluster<'_> {
             Some((fixed?.place(), "an address belongs to one pod"))
         };
         let device = || {
-            let device = template.spec.volumes.iter().find(|volume| !workload.is_per_node() && is_device(volume));
+            let device = template.spec.volumes.iter().find(|volume| is_device(volume));
             Some((device?.place.place(), "a device of its node may belong to one pod"))
         };
         self.containers(workload).find_map(sign_in).or_else(address).or_else(device)
@@ -103,8 +103,9 @@ fn sign_in(container: ContainerRef<'_>) -> Option<(Span, &'static str)> {
 
 /// Whether a container takes the requests for another server.
 pub(super) fn is_in_front(container: &Container) -> bool {
-    let image = container.image().map(Image::parse);
-    is_sidecar(container) || image.is_some_and(|image| IN_FRONT.iter().any(|word| image.name.contains(word)))
+    // `gateway-db` is the database of one.
+    let last = container.image().and_then(|image| Image::parse(image).name.rsplit('-').next());
+    is_sidecar(container) || last.is_some_and(|last| IN_FRONT.iter().any(|word| last.contains(word)))
 }
 
 /// Whether an annotation gives a pod its address, by Calico, Kube-OVN or Multus.

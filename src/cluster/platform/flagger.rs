@@ -8,11 +8,13 @@ use crate::model::Object;
 pub(in crate::cluster) const PRIMARY: &str = "-primary";
 
 impl Cluster<'_> {
-    /// Whether a `Canary` near an object has a name, as that of its workload mostly is.
+    /// Whether a `Canary` near an object is called after a workload, as it mostly is after its own.
     pub(in crate::cluster) fn has_canary(&self, from: &Object, name: &str) -> bool {
         let near = self.near(from, &self.custom_by_folder, &self.relations.custom);
         near.into_iter().filter_map(|id| self.object(id)).any(|custom| {
-            custom.kind.value == "Canary" && custom.name() == name && self.distance(custom, from) <= Distance::Near
+            custom.kind.value == "Canary"
+                && custom.name().strip_suffix("-canary").unwrap_or(custom.name()) == name
+                && self.distance(custom, from) <= Distance::Near
         })
     }
 }

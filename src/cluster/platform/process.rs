@@ -129,8 +129,15 @@ impl Process<'_> {
             (words.len() == list.len()).then_some((list, index))
         })?;
         let script = list.get(index)?.known()?;
-        let script = with_exec(script, program)?;
-        let repair = Repair::safe("let the program take the place of the shell");
+        // What comes last may only tell somebody that the server has ended.
+        let is_afterword = ["curl", "wget"].contains(&program.rsplit('/').next().unwrap_or(program));
+        // A file that the script reads may have made it a function, which cannot take the shell's place.
+        let reads_file = script
+            .split([';', '&', '\n'])
+            .any(|command| command.split_whitespace().next().is_some_and(|first| [".", "source"].contains(&first)));
+        let may_be_function = reads_file && !program.contains('/');
+        let script = with_exec(script, program).filter(|_| !is_afterword)?;
+        let repair = Repair::safe("let the program take the place of the shell").risky_if(may_be_function);
         Some(repair.splice(list.span, index..index + 1, vec![script.into()]))
     }
 

@@ -1,7 +1,7 @@
 //! Ports by which Ingresses and routes ask for Services.
 
 use super::exposure::{declares, is_port};
-use super::ports::speaks;
+use super::ports::{is_for_keepers, speaks};
 use crate::cluster::numbers::probing::is_other_protocol;
 use crate::cluster::platform::load_balancer::class_of;
 use crate::cluster::{Cluster, Distance, Of, route as a_route, service as a_service};
@@ -161,7 +161,7 @@ fn protocol_of(route: &Object) -> Option<&'static str> {
 /// Whether a port may understand the clients of a route, by its name.
 fn speaks_with(route: &Object, port: &ServicePort) -> bool {
     let is_for_http = ["Ingress", "HTTPRoute", "GRPCRoute"].contains(&route.kind.value.as_str());
-    !is_for_http || !port.name.known().is_some_and(|name| is_other_protocol(name))
+    !is_for_http || !port.name.known().is_some_and(|name| is_other_protocol(name) || is_for_keepers(name))
 }
 
 /// Whether a Service's port has a number or a name, as far as it is known.

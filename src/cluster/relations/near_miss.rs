@@ -237,7 +237,11 @@ impl Cluster<'_> {
     }
 
     /// All workloads, at most in a neighbouring folder, that a selector just misses; the clearest first.
-    fn near_misses<'c>(&'c self, from: &'c Object, selector: &'c Selector) -> impl Iterator<Item = NearMiss<'c>> + 'c {
+    pub(super) fn near_misses<'c>(
+        &'c self,
+        from: &'c Object,
+        selector: &'c Selector,
+    ) -> impl Iterator<Item = NearMiss<'c>> + 'c {
         let mut near: Vec<WorkloadRef<'c>> = self.workloads_near(from).collect();
         near.sort_by_key(|workload| self.distance(workload.object, from));
         let here = |workload: &WorkloadRef<'c>| {

@@ -1,6 +1,7 @@
 //! Names of ports: a probe's or a hook's is looked up in its own container, a Service's in all of a pod.
 
 use super::exposure::{is_port, probes};
+use crate::cluster::numbers::probing::is_other_protocol;
 use crate::cluster::platform::data::{INJECTED_PORTS, holds};
 use crate::cluster::platform::image::Image;
 use crate::cluster::{Cluster, ContainerRef, Distance, Feature, Of, WorkloadRef};
@@ -63,6 +64,16 @@ pub fn port_name_mistake(name: &str) -> Option<&'static str> {
 /// comes for one is refused or misunderstood by the other.
 pub fn are_at_odds(one: &str, other: &str) -> bool {
     matches!((purpose(one), purpose(other)), (Some(one), Some(other)) if one != other)
+}
+
+/// Whether what asks for a port by one name may get along with a port of another one.
+pub fn may_stand_for(wanted: &str, own: &str) -> bool {
+    !are_at_odds(wanted, own) && !is_other_protocol(own) && (wanted.contains("grpc") || !own.contains("grpc"))
+}
+
+/// Whether a port is called as one for those who look after a server, and not for its clients.
+pub(super) fn is_for_keepers(name: &str) -> bool {
+    is_for_probes(name) || name.split('-').any(|part| ["admin", "metrics", "pprof", "debug"].contains(&part))
 }
 
 /// Whether a port is called as one that only probes ask.

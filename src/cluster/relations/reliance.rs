@@ -355,7 +355,7 @@ impl Cluster<'_> {
     fn can_wait(&self, workload: WorkloadRef<'_>) -> bool {
         let images = self.containers(workload).map(|container| container.container.image());
         let names: Vec<_> = images.map(|image| image.map(|image| Image::parse(image).name)).collect();
-        let looks_on = |name: &str| stands_aside(name) || name.ends_with("-exporter");
+        let looks_on = |name: &str| stands_aside(name) || name == "blackbox-exporter";
         let collects = || !names.is_empty() && names.iter().all(|name| name.is_some_and(looks_on));
         names.iter().flatten().any(|name| holds(&CONSOLES, name))
             || self.containers(workload).any(|container| asks_for_console(container.container))

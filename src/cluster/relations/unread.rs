@@ -3,7 +3,7 @@
 use super::select::{Match, matches};
 use crate::cluster::platform::flagger::PRIMARY;
 use crate::cluster::platform::run_time::may_come_later;
-use crate::cluster::{Cluster, Distance, WorkloadRef};
+use crate::cluster::{Cluster, Distance, NearMiss, WorkloadRef};
 use crate::model::{Object, Selector};
 
 /// Kinds that make pods.
@@ -18,11 +18,19 @@ impl Cluster<'_> {
             let name = unread.name();
             name.is_empty() || name == from.name() || selector.wanted().any(|(_, value)| value == name)
         }) || self.workloads_near(from).any(|workload| is_mislabelled_for(workload, selector))
-            || selector.wanted().any(|(key, value)| {
-                // The template may have the value that an elected member begins with.
-                may_come_later(key, &[value])
-                    || value.strip_suffix(PRIMARY).is_some_and(|name| self.has_canary(from, name))
-            })
+            || selector
+                .wanted()
+                .filter_map(|(_, value)| value.strip_suffix(PRIMARY))
+                .any(|name| self.has_canary(from, name))
+            || self.lacks_only_a_role(from, selector)
+    }
+
+    /// Whether pods would match but for the label that an elected member changes: the template has its first value.
+    fn lacks_only_a_role(&self, from: &Object, selector: &Selector) -> bool {
+        let mut roles = selector.wanted().filter(|(key, value)| may_come_later(key, &[value]));
+        roles.any(|(role, _)| {
+            self.near_misses(from, selector).any(|near| matches!(near, NearMiss::OneLabel { key, .. } if key == role))
+        })
     }
 
     /// Whether a template near a workload may be a budget for its pods.

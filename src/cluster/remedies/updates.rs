@@ -1,7 +1,7 @@
 //! How an update gets past what is in its way, or leaves a pod that answers.
 
-use crate::cluster::{Cluster, Distance, Need, RolloutNumbers, ServerSideApplier, WorkloadRef};
-use crate::model::{Object, WorkloadKind, kubectl, resource};
+use crate::cluster::{Cluster, Need, RolloutNumbers, ServerSideApplier, WorkloadRef};
+use crate::model::{Body, WorkloadKind, kubectl, resource};
 use crate::repair::Repair;
 
 /// How an update takes a pod before it starts another one.
@@ -144,7 +144,7 @@ impl Cluster<'_> {
     }
 
     /// Whether it may be that only the leader among the pods of a workload is Ready.
-    fn may_have_one_ready(&self, workload: WorkloadRef<'_>) -> bool {
+    pub(super) fn may_have_one_ready(&self, workload: WorkloadRef<'_>) -> bool {
         let is_probed = self.containers(workload).any(|container| container.readiness.is_some());
         let waits = || self.services_of(workload).any(|service| self.has_to_be_reached_unready(service));
         is_probed && (self.elects_leader(workload) || waits())
@@ -152,11 +152,14 @@ impl Cluster<'_> {
 
     /// Whether something may be in the way of one pod more than a workload has.
     pub fn may_lack_room(&self, workload: WorkloadRef<'_>) -> bool {
-        let is_quota = |object: &Object| {
-            object.kind.value == "ResourceQuota" && self.distance(object, workload.object) <= Distance::Near
-        };
         self.obstacles(workload).iter().any(|obstacle| !matches!(obstacle.need, Need::Turn))
-            || self.objects().any(is_quota)
+            || self.is_under_quota(workload)
+    }
+
+    /// Whether a ResourceQuota may refuse a pod of a workload.
+    pub(super) fn is_under_quota(&self, workload: WorkloadRef<'_>) -> bool {
+        let mut quotas = self.others_near(workload.object, &self.quotas, |body| matches!(body, Body::Quota));
+        quotas.any(|quota| self.share_namespace(quota, workload.object))
     }
 
     /// How a rolling update that may stop all pods leaves one: in words, and as a change.

@@ -36,7 +36,7 @@ impl Cluster<'_> {
     }
 
     /// Whether a repair may be offered for what it makes of a workload as a whole: no second pod where there may be but
-    /// one, and no update that stops all pods where none did.
+    /// one, no update that stops all pods where none did, and none that may wait for ever.
     pub(crate) fn bears(&self, repair: &Repair) -> bool {
         if repair.changes.iter().any(|change| self.is_misspelled(change)) {
             return false;
@@ -62,7 +62,10 @@ impl Cluster<'_> {
         let more = self.at_once(after, pods_after) > self.at_once(workload, pods);
         let gap = !workload.is_per_node() && self.drops_all(after, pods_after) && !self.drops_all(workload, pods);
         let gap = gap || self.several_down(after).is_some() && self.several_down(workload).is_none();
-        !(gap || more && self.may_run_twice(workload).obstacle().is_some())
+        // An update that keeps a pod waits for another one to be there, and to be Ready.
+        let keeps_one = self.drops_all(workload, pods) && !self.drops_all(after, pods_after);
+        let has_no_room = || self.may_run_twice(workload).obstacle().is_some() || self.is_under_quota(workload);
+        !(gap || more && has_no_room() || keeps_one && self.may_have_one_ready(workload))
     }
 
     /// Whether a change would add a field that is there by a wrong name: both would stay. First that gets its name.
