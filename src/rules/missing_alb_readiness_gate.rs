@@ -13,9 +13,8 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
     }
     let direct: Vec<_> = cluster
         .all_workloads()
-        .filter(|workload| {
-            !cluster.has_readiness_gate(*workload) && !(workload.is_replicated() && cluster.is_never_two(*workload))
-        })
+        .filter(|workload| !cluster.has_readiness_gate(*workload))
+        .filter(|workload| !(workload.is_replicated() && cluster.is_never_two(*workload)))
         .filter_map(|workload| Some((workload, cluster.direct_targets(workload).find(|target| target.aws)?)))
         .collect();
     for namespace in cluster.namespaces() {

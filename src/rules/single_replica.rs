@@ -42,7 +42,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
             Some(obstacle) => {
                 let finding = finding.help(format!("{}, {help}", obstacle.condition()));
                 match obstacle.need {
-                    Need::Volume => finding,
+                    Need::Volume if !cluster.is_never_two(workload) => finding,
                     // Each update stops it, as `Recreate` does.
                     Need::Data if !cluster.keeps_data(workload) && cluster.reliance_on(workload).is_some() => finding,
                     _ if workload.is_stateful() => finding.severity(Severity::Info),

@@ -323,6 +323,66 @@ fn a_chart_that_lies_packed_beside_its_folder_is_one() {
     assert_eq!(found(&report), "charts/api/templates/web.yaml:9 missing-prestop-delay\n");
 }
 
+/// A Deployment with a Service, as a chart's template, with some fields of its `spec`.
+fn served(spec: &str) -> String {
+    format!(
+        "apiVersion: v1\nkind: Service\nmetadata: {{name: web}}\nspec: {{selector: {{app: web}}, ports: [{{port: 80}}]}}\n---\n\
+         apiVersion: apps/v1\nkind: Deployment\nmetadata: {{name: web}}\nspec:\n{spec}  selector: {{matchLabels: {{app: web}}}}\n  \
+         template:\n    metadata: {{labels: {{app: web}}}}\n    spec: {{containers: [{{name: web, image: 'example/web:1'}}]}}\n"
+    )
+}
+
+/// The severities of what a rule finds in a project.
+fn severities(project: &TempDir, rule: &str) -> Vec<String> {
+    let report = report(project.path(), &["--isolated", "--select", rule]);
+    let all = report["diagnostics"].as_array().unwrap().iter();
+    all.map(|diagnostic| diagnostic["severity"].as_str().unwrap().to_owned()).collect()
+}
+
+#[test]
+fn a_chart_that_asks_the_cluster_keeps_the_autoscalers_number() {
+    let Some((project, write)) = begin_chart("web") else { return };
+    write(
+        "web/templates/scaler.yaml",
+        "apiVersion: autoscaling/v2\nkind: HorizontalPodAutoscaler\nmetadata: {name: web}\n\
+         spec: {scaleTargetRef: {apiVersion: apps/v1, kind: Deployment, name: web}, minReplicas: 2, maxReplicas: 9}\n",
+    );
+    let asked =
+        r#"{{ lookup "autoscaling/v2" "HorizontalPodAutoscaler" "" "web" | dig "status" "currentReplicas" 2 }}"#;
+    for (replicas, found) in [("2", 1), (asked, 0)] {
+        write("web/templates/web.yaml", &served(&format!("  replicas: {replicas}\n")));
+        assert_eq!(severities(&project, "replicas-fight-autoscaler").len(), found, "{replicas}");
+    }
+}
+
+#[test]
+fn a_chart_is_told_that_the_project_is_for_openshift() {
+    let Some((project, write)) = begin_chart("web") else { return };
+    let paused = "  paused: {{ .Capabilities.APIVersions.Has \"security.openshift.io/v1\" }}\n";
+    write("web/templates/web.yaml", &served(paused));
+    assert_eq!(severities(&project, "rollout-paused").len(), 0);
+    write("route.yaml", "apiVersion: route.openshift.io/v1\nkind: Route\nmetadata: {name: shop}\n");
+    assert_eq!(severities(&project, "rollout-paused").len(), 1);
+}
+
+#[test]
+fn values_that_a_chart_is_tested_with_are_no_wish_for_more_pods() {
+    let Some((project, write)) = begin_chart("web") else { return };
+    write("web/templates/web.yaml", &served("  replicas: {{ .Values.pods }}\n"));
+    write("web/values.yaml", "pods: 1\n");
+    std::fs::create_dir(project.path().join("web/ci")).unwrap();
+    write("web/ci/several-values.yaml", "pods: 2\n");
+    assert_eq!(severities(&project, "single-replica"), ["info"]);
+}
+
+#[test]
+fn the_full_report_says_where_helm_refuses_a_chart() {
+    let Some((project, write)) = begin_chart("web") else { return };
+    write("web/templates/web.yaml", &served("  replicas: {{ .Values.scale.pods }}\n"));
+    let said = String::from_utf8(print(project.path(), &["--isolated", "--output-format", "full"])).unwrap();
+    assert!(said.contains("web/templates/web.yaml:10: the chart lacks something: <.Values.scale.pods>"), "{said}");
+}
+
 #[test]
 fn values_for_a_packed_chart_say_that_its_budget_is_meant_to_block() {
     let Some((project, write)) = begin_chart("source") else { return };

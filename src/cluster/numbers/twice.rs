@@ -155,9 +155,6 @@ impl Cluster<'_> {
             let need = if self.exposure_of(workload).is_some() { Need::Other } else { Need::Lead };
             obstacles.push(Obstacle { need, place, why: "it elects no leader, so two of them act at once".to_owned() });
         }
-        if let Some(place) = self.written_by_unknown(workload) {
-            obstacles.push(perhaps(Need::Volume, place, "one pod writes to it"));
-        }
         if let Some(claim) = self.loose_claim(workload) {
             let why = format!("claim `{}` is ReadWriteOnce", claim.object.name());
             obstacles.push(Obstacle { need: Need::Mode, place: claim.object.title(), why });
@@ -169,6 +166,9 @@ impl Cluster<'_> {
             obstacles.push(Obstacle { need: Need::Data, place: store.container.title(), why });
         }
         obstacles.extend(self.sign_of_one(workload).map(|(place, why)| perhaps(Need::Other, place, why)));
+        if let Some(place) = self.written_by_unknown(workload) {
+            obstacles.push(perhaps(Need::Volume, place, "one pod writes to it"));
+        }
         if election.is_none()
             && let Some(place) = self.stops_first(workload)
         {
@@ -208,8 +208,8 @@ impl Cluster<'_> {
     pub fn stands_alone(&self, workload: WorkloadRef<'_>) -> bool {
         let only = || self.is_only_pod(workload);
         let alone =
-            |obstacle: Obstacle<'_>| !matches!(obstacle.need, Need::Volume | Need::Mode | Need::Lead | Need::Other);
-        let apart = || self.may_run_twice(workload).obstacle().is_some_and(alone);
+            |obstacle: &Obstacle<'_>| !matches!(obstacle.need, Need::Volume | Need::Mode | Need::Lead | Need::Other);
+        let apart = || self.obstacles(workload).iter().any(alone);
         workload.is_replicated() && only() && (self.stops_after_switch(workload) || apart())
     }
 
