@@ -135,6 +135,8 @@ pub struct Cluster<'o> {
     namespaces: OnceLock<HashMap<String, Vec<u32>>>,
     /// The workloads with an image from `localhost`.
     from_localhost: OnceLock<Vec<u32>>,
+    /// The workloads whose selectors miss their own pods.
+    mislabelled: OnceLock<Vec<u32>>,
     /// The ServiceMonitors.
     monitors: OnceLock<ByFolder>,
     /// The APIServices.
@@ -307,6 +309,7 @@ impl<'o> Cluster<'o> {
             above: Above::default(),
             syncs: Vec::new(),
             own_syncs: HashMap::default(),
+            mislabelled: OnceLock::new(),
             monitors: OnceLock::new(),
             api_services: OnceLock::new(),
             from_localhost: OnceLock::new(),

@@ -157,6 +157,11 @@ impl Fixer<'_> {
         };
         let tree = document.tree(place.counted_from(document.base))?;
         let Edits { mut edits, orphans } = edit::edits(document, tree, look, &changes)?;
+        let is_there =
+            |edit: &Edit| document.text.get(edit.span.start as usize..edit.span.end as usize) == Some(&edit.text);
+        if edits.iter().all(is_there) {
+            return Err("this file says so already, and something else changes it");
+        }
         let lost = proof::prove(document, tree, &changes, &edits)?;
         for edit in &mut edits {
             edit.span = edit.span.counted_to(document.base);

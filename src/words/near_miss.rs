@@ -50,7 +50,10 @@ impl Stray<'_> {
                 *place,
                 format!("{outcome}: it matches the labels of {other} itself, which its pods do not have"),
             )
-            .label("not on the pods")
+            .label(
+                self.lacked_by(workload)
+                    .map_or("not on the pods".to_owned(), |key| format!("`{key}` is not on the pods")),
+            )
             .help(if self.contradicts(workload) {
                 "select the labels of the pod template"
             } else {
@@ -96,6 +99,12 @@ impl Stray<'_> {
             }
         };
         finding.because(workload.object.title(), self.meant)
+    }
+
+    /// The first label that is asked for, and that the pods of a workload do not have: a kustomization may have added it.
+    fn lacked_by(&self, workload: WorkloadRef<'_>) -> Option<&str> {
+        let pods = &workload.body.template.as_ref()?.labels;
+        self.selector.wanted().find(|(key, value)| pods.value(key) != Some(value)).map(|(key, _)| key)
     }
 
     /// Whether the pods have one of the labels with another value, by which their workload may select them.

@@ -314,6 +314,23 @@ fn a_template_by_its_name_may_make_the_pods_of_a_service() {
 }
 
 #[test]
+fn a_fix_that_writes_what_is_there_is_none() {
+    let service = "apiVersion: v1\nkind: Service\nmetadata:\n  name: tide\nspec:\n  selector:\n    app: tide\n";
+    let workload = "apiVersion: apps/v1\nkind: Deployment\nmetadata: {name: tide, labels: {app: tide, part: sea}}\nspec:\n  \
+                    selector: {matchLabels: {app: tide}}\n  template:\n    metadata: {labels: {app: tide}}\n    \
+                    spec: {containers: [{name: tide, image: 'example/tide:1'}]}\n";
+    let files = [
+        ("base/kustomization.yaml", "resources: [service.yaml]\ncommonLabels: {part: sea}\n"),
+        ("base/service.yaml", service),
+        ("prod/kustomization.yaml", "resources: [../base, tide.yaml]\n"),
+        ("prod/tide.yaml", workload),
+    ];
+    let finding = first_finding("service-selects-nothing", &files);
+    assert_eq!(finding["label"], "`part` is not on the pods");
+    assert!(finding["fix"].is_null(), "{finding}");
+}
+
+#[test]
 fn what_argo_cd_does_not_see_is_an_info() {
     let order = "apiVersion: argoproj.io/v1alpha1\nkind: Application\nmetadata: {name: tide}\n\
                  spec: {source: {repoURL: 'https://example.com/shop/shop', path: apps/tide}}\n";

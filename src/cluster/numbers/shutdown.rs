@@ -373,6 +373,12 @@ impl Cluster<'_> {
             let until = "take an image that has `sleep`, or let the program itself wait";
             return format!("from Kubernetes 1.30 on, {advice}; until then {until} {delay} s before it stops");
         }
+        // Only what a chart promises keeps it from the kubelet's own.
+        if self.has(Feature::NativeSleep) && !self.may_use(Feature::NativeSleep) {
+            return format!(
+                "{advice}, if the image has `sleep`; from Kubernetes 1.30 on, `sleep: {{seconds: {delay}}}` needs none"
+            );
+        }
         advice
     }
 

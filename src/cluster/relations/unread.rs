@@ -1,4 +1,4 @@
-//! What may be in templates that nobody has rendered, and what a refused workload will be once it is mended.
+//! What may be in templates that nobody has rendered, and which other pods a selector may get that no manifest shows.
 
 use super::select::{Match, matches};
 use crate::cluster::platform::flagger::PRIMARY;
@@ -17,12 +17,28 @@ impl Cluster<'_> {
         self.unread_near(from, MAKERS).any(|unread| {
             let name = unread.name();
             name.is_empty() || name == from.name() || selector.wanted().any(|(_, value)| value == name)
-        }) || self.workloads_near(from).any(|workload| is_mislabelled_for(workload, selector))
+        }) || self.is_mislabelled_for(from, selector)
             || selector
                 .wanted()
                 .filter_map(|(_, value)| value.strip_suffix(PRIMARY))
                 .any(|name| self.has_canary(from, name))
             || self.lacks_only_a_role(from, selector)
+    }
+
+    /// Whether the own selector of a workload nearby asks for the same as another one, and the labels of its pods are what is
+    /// wrong.
+    fn is_mislabelled_for(&self, from: &Object, selector: &Selector) -> bool {
+        let mislabelled = self.mislabelled.get_or_init(|| {
+            let is_wrong = |workload: &WorkloadRef<'_>| {
+                let both = workload.body.selector.as_ref().zip(workload.body.template.as_ref());
+                both.is_some_and(|(own, template)| matches(own, &template.labels) == Match::No)
+            };
+            self.all_workloads().filter(is_wrong).map(|workload| workload.id).collect()
+        });
+        mislabelled.iter().filter_map(|&id| self.workload(id)).any(|workload| {
+            workload.body.selector.as_ref().is_some_and(|own| matches(selector, &own.labels) == Match::Yes)
+                && self.distance(workload.object, from) <= Distance::Near
+        })
     }
 
     /// Whether pods would match but for the label that an elected member changes: the template has its first value.
@@ -68,11 +84,4 @@ impl Cluster<'_> {
             kinds.contains(&unread.kind.as_str()) && self.distance(unread, object) <= Distance::Near
         })
     }
-}
-
-/// Whether a workload's own selector asks for the same as another one, and the labels of its pods are what is wrong.
-fn is_mislabelled_for(workload: WorkloadRef<'_>, selector: &Selector) -> bool {
-    workload.body.selector.as_ref().zip(workload.body.template.as_ref()).is_some_and(|(own, template)| {
-        matches(selector, &own.labels) == Match::Yes && matches(own, &template.labels) == Match::No
-    })
 }
