@@ -259,6 +259,7 @@ impl File {
     }
 
     /// Whether it has an object that only OpenShift knows.
+    #[cfg(feature = "cli")]
     pub(crate) fn is_for_openshift(&self) -> bool {
         self.objects.iter().any(|object| object.group().ends_with(".openshift.io"))
     }

@@ -7,6 +7,7 @@ use super::excerpt::excerpts;
 use super::snippet::Marked;
 use super::statistics::write_most;
 use super::style::{Ink, Style};
+use super::usual::rest::refused_charts;
 use super::{notes, snippet, summary, text, timeline};
 use crate::finding::{Event, Fix, Phase, Timeline};
 use crate::join::Join;
@@ -162,7 +163,7 @@ fn write_not_analysed(report: &Report, style: &Style, out: &mut dyn Write) -> io
         return Ok(());
     }
     writeln!(out, "{}", style.paint(Ink::Strong, "not analysed"))?;
-    for Needed { path, line, needs } in notes::refused_charts(report).take(LISTED) {
+    for Needed { path, line, needs } in refused_charts(report).take(LISTED) {
         writeln!(out, "  {}", text::flat(&format!("{path}:{line}: the chart lacks something: {needs}")))?;
     }
     for NotAnalysed { path, line, reason } in left.iter().take(LISTED) {

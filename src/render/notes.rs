@@ -6,8 +6,7 @@ use foldhash::HashSet;
 
 use super::place::place;
 use super::text;
-use crate::cluster::is_kustomization;
-use crate::report::{Diagnostic, Needed, NotAnalysed, Reason, Report};
+use crate::report::{Diagnostic, NotAnalysed, Reason, Report};
 use crate::source::{STDIN, SourceId};
 use crate::words::count;
 
@@ -80,16 +79,6 @@ pub(crate) fn not_analysed(report: &Report) -> Vec<&NotAnalysed> {
     let places = spans.filter(|span| is_there(span.source)).map(|span| place(report, span));
     let told: HashSet<_> = places.map(|place| (place.file, place.start.line)).collect();
     left.iter().filter(|left| !told.contains(&(left.path.as_str(), left.line))).collect()
-}
-
-/// What charts lack that Helm refuses as they are, or whose values only their controller has.
-pub(crate) fn refused_charts(report: &Report) -> impl Iterator<Item = &Needed> {
-    report.coverage.open.iter().filter(|open| !is_kustomization(&open.path) && !is_without_helm(open))
-}
-
-/// Whether all that a chart lacks is a Helm.
-pub(crate) fn is_without_helm(open: &Needed) -> bool {
-    open.path.ends_with("Chart.yaml") && open.needs == "Helm"
 }
 
 /// Why something was not analysed, and what helps.

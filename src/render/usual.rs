@@ -5,7 +5,7 @@
 
 mod brief;
 mod causes;
-mod rest;
+pub(super) mod rest;
 
 use std::io::{self, Write};
 

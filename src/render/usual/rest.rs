@@ -6,7 +6,6 @@ use std::io::{self, Write};
 use super::Asked;
 use crate::cluster::{Purpose, is_kustomization};
 use crate::finding::Severity;
-use crate::render::notes::{is_without_helm, refused_charts};
 use crate::render::style::{Ink, Style};
 use crate::render::{full, notes, text};
 use crate::report::{Needed, NotAnalysed, Reason, Release, Report};
@@ -83,7 +82,17 @@ fn charts(report: &Report) -> Option<String> {
     Some(format!("{}, which Helm renders: {}", count(charts.len(), "chart"), piped(&format!("helm template {first}"))))
 }
 
-/// Charts that Helm refuses as they are, or whose values only their controller has.
+/// Whether all that a chart lacks is a Helm.
+fn is_without_helm(open: &Needed) -> bool {
+    open.path.ends_with("Chart.yaml") && open.needs == "Helm"
+}
+
+/// What charts lack that Helm refuses as they are, or whose values only their controller has.
+pub(in crate::render) fn refused_charts(report: &Report) -> impl Iterator<Item = &Needed> {
+    report.coverage.open.iter().filter(|open| !is_kustomization(&open.path) && !is_without_helm(open))
+}
+
+/// The first of these, and what helps.
 fn incomplete(report: &Report) -> Option<String> {
     let mut open: Vec<&Needed> = refused_charts(report).collect();
     // What Helm refuses can be helped; what only a controller knows comes last.
