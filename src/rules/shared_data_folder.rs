@@ -21,15 +21,14 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
             out.push(beside(workload, other, store).because(volume, "its data folder").severity(Severity::Error));
             continue;
         }
+        // The second pod never gets the volume, and so does no harm to it: rwo-volume-blocks-surge tells what is left.
+        if obstacles.iter().any(|obstacle| matches!(obstacle.need, Need::Claim(held) if held.by_pod)) {
+            continue;
+        }
         let surges = cluster.rollouts_of(workload).any(|numbers| numbers.surge > 0);
         let has_to_move = obstacles.iter().any(|obstacle| matches!(obstacle.need, Need::Claim(_)));
         let stops_first = cluster.rollouts_of(workload).all(|numbers| numbers.unavailable >= numbers.replicas);
         let is_gap = pods == 1 && !has_to_move && !store.is_on_node() && cluster.takes_over(store);
-        let by_pod = obstacles.iter().any(|obstacle| matches!(obstacle.need, Need::Claim(held) if held.by_pod));
-        // The second pod never gets the volume, and so does no harm to it: rwo-volume-blocks-surge tells what is left.
-        if by_pod {
-            continue;
-        }
         let harm = if has_to_move && stops_first {
             "on the same node both use one data folder until the first has stopped"
         } else if has_to_move {

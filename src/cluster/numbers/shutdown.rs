@@ -360,15 +360,18 @@ impl Cluster<'_> {
             siblings.map(|other| (other.index, format!("`{}`", other.name()))).collect();
         names.push((container.index, format!("`{}`", container.name())));
         names.sort();
-        let plural = if names.len() == 1 { "" } else { "s" };
-        let names = names.into_iter().map(|(_, name)| name).collect::<Vec<_>>().join(", ");
-        let names =
-            names.rsplit_once(", ").map_or_else(|| names.clone(), |(first, last)| format!("{first} and {last}"));
+        let mut names: Vec<String> = names.into_iter().map(|(_, name)| name).collect();
+        let last = names.pop().unwrap_or_default();
+        let containers = if names.is_empty() {
+            format!("container {last}")
+        } else {
+            format!("containers {} and {last}", names.join(", "))
+        };
         let grace = match self.short_grace(container, delay) {
             Some(enough) => format!(" and `terminationGracePeriodSeconds: {enough}` to the pod"),
             None => String::new(),
         };
-        let advice = format!("add `lifecycle: {hook}` to container{plural} {names}{grace}");
+        let advice = format!("add `lifecycle: {hook}` to {containers}{grace}");
         if is_later {
             let until = "take an image that has `sleep`, or let the program itself wait";
             return format!("from Kubernetes 1.30 on, {advice}; until then {until} {delay} s before it stops");

@@ -26,6 +26,8 @@ pub(in crate::cluster) struct Variable<'c> {
     pub(in crate::cluster) place: Span,
     /// Whether that is in a ConfigMap.
     pub(in crate::cluster) elsewhere: bool,
+    /// Whether the kubelet puts other variables into it.
+    refers: bool,
 }
 
 impl Cluster<'_> {
@@ -84,13 +86,15 @@ impl Cluster<'_> {
             text: Some(&text.value),
             place: text.key,
             elsewhere: true,
+            refers: false,
         };
         let maps = written.config_env.iter().filter_map(|map| self.config_map(container, map));
         let mut all: Vec<_> = maps.flat_map(|map| &map.data).map(|(name, text)| mapped(name.as_str(), text)).collect();
         all.extend(written.env.iter().map(|entry| {
-            let own = |text| Variable { name: &entry.name, text, place: entry.place, elsewhere: false };
+            let own = |text| Variable { name: &entry.name, text, place: entry.place, elsewhere: false, refers: false };
             match (&entry.value, entry.source.as_deref()) {
-                (Some(text), _) | (None, Some(EnvSource::Variables(text))) => own(Some(text.as_str())),
+                (Some(text), _) => own(Some(text.as_str())),
+                (None, Some(EnvSource::Variables(text))) => Variable { refers: true, ..own(Some(text.as_str())) },
                 (None, Some(EnvSource::ConfigMap { name, key })) => {
                     let data = self.config_map(container, name).map_or(&[][..], |map| &map.data);
                     let found = data.iter().find(|(entry, _)| entry == key);
@@ -105,20 +109,13 @@ impl Cluster<'_> {
     /// The variables of a container by their names; `None` for those that only the cluster knows.
     pub(in crate::cluster) fn variables<'c>(&'c self, container: ContainerRef<'c>) -> HashMap<&'c str, Option<String>> {
         let mut variables = HashMap::new();
-        for map in container.container.config_env.iter().filter_map(|map| self.config_map(container, map)) {
-            variables.extend(map.data.iter().map(|(name, text)| (name.as_str(), number(&text.value))));
-        }
-        for entry in &container.container.env {
-            let value = match (&entry.value, entry.source.as_deref()) {
-                (Some(text), _) => Some(text.clone()),
-                (None, Some(EnvSource::Variables(text))) => expand(text, &variables),
-                (None, Some(EnvSource::ConfigMap { name, key })) => {
-                    let data = self.config_map(container, name).map_or(&[][..], |map| &map.data);
-                    data.iter().find(|(entry, _)| entry == key).and_then(|(_, text)| number(&text.value))
-                }
-                (None, None) => None,
+        for variable in self.written_variables(container) {
+            let value = match variable.text {
+                Some(text) if variable.elsewhere => number(text),
+                Some(text) if variable.refers => expand(text, &variables),
+                text => text.map(str::to_owned),
             };
-            variables.insert(&entry.name, value);
+            variables.insert(variable.name, value);
         }
         variables
     }

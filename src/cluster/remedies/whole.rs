@@ -13,7 +13,8 @@ impl Cluster<'_> {
     /// How bad it is that an update stops all pods of a workload before a new one is ready, however its manifest brings
     /// that about; `None` where nobody calls them.
     pub fn gap_severity(&self, workload: WorkloadRef<'_>, pods: i64) -> Option<Severity> {
-        let has_to_be = match self.may_run_twice(workload) {
+        let twice = self.may_run_twice(workload);
+        let has_to_be = match &twice {
             Twice::Yes => false,
             Twice::No(obstacle) => pods == 1 || !obstacle.is_of_each_pod(),
             // That is the outage itself.
@@ -27,7 +28,7 @@ impl Cluster<'_> {
         }
         Some(match (exposed, pods) {
             _ if has_to_be || self.has_running_peer(workload) => Severity::Info,
-            (true, 2..) if self.may_run_twice(workload).obstacle().is_none() => Severity::Error,
+            (true, 2..) if matches!(twice, Twice::Yes) => Severity::Error,
             (_, 2..) => Severity::Warning,
             // Who has one pod and says that it stops first mostly knows.
             (true, _) if self.wish_for_several(workload.subject()).is_some() => Severity::Warning,

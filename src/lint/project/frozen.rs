@@ -1,5 +1,9 @@
 //! Manifests that are kept as they once were: of an old release, of what ran before, or printed to have a look.
 
+use std::cell::LazyCell;
+
+use foldhash::HashSet;
+
 use crate::finding::Severity;
 use crate::lint::File;
 use crate::lint::file::origin;
@@ -11,17 +15,17 @@ const NOT_SERVED: &str = "kind-not-served";
 
 /// Makes an info of what is found in such a file.
 pub(super) fn settle(diagnostics: &mut [Diagnostic], files: &[Option<&File>]) {
+    let charts = LazyCell::new(|| {
+        let locations = files.iter().flatten().map(|file| file.source.location());
+        locations.filter_map(|location| location.strip_suffix("/Chart.yaml")).collect::<HashSet<&str>>()
+    });
     let is_written = |it: &&mut Diagnostic| it.severity > Severity::Info && it.built.is_none() && !it.is_live;
     for diagnostic in diagnostics.iter_mut().filter(is_written) {
         let place = diagnostic.finding.span;
         let Some(file) = files.get(place.source.0 as usize).copied().flatten() else { continue };
         let is_printed = origin::at(&file.origins, place).is_some_and(|origin| origin.renderer == Renderer::Helm);
-        let is_beside_chart = || {
-            let chart = format!("{}/Chart.yaml", folder_of(file.source.location()));
-            files.iter().flatten().any(|other| other.source.location() == chart)
-        };
         if diagnostic.rule.id == NOT_SERVED && is_of_the_past(file.source.within_project())
-            || is_printed && is_beside_chart()
+            || is_printed && charts.contains(folder_of(file.source.location()))
         {
             diagnostic.severity = Severity::Info;
         }
