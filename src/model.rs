@@ -42,14 +42,15 @@ pub use pod::{
 pub use probe::{Action, Actions, Hook, Probe};
 pub use quantity::thousandths;
 pub use read::{Problem, ProblemKind, read_item, read_kustomization, read_object};
+pub(crate) use scaling::scales_pods;
 pub use scaling::{Autoscaler, AutoscalerKind, Budget, TargetRef, Trigger, VerticalAutoscaler};
 pub use selector::{Expression, Operator, Selector};
 pub use served::{ApiVersion, Gone, NEWER, Served, gone_with, served, served_in};
-pub(crate) use service::names_file_system;
 pub use service::{
     ApiService, Backend, Gateway, GatewayReference, Namespace, PersistentVolume, PersistentVolumeClaim, PriorityClass,
     Route, Service, ServiceMonitor, ServicePort, StorageClass,
 };
+pub(crate) use service::{names_file_system, never_attaches};
 pub(crate) use spelling::typing_mistakes;
 pub use webhook::{Webhook, WebhookRule};
 pub use workload::{BlueGreen, Canary, Misplaced, Rolling, Strategy, Workload, WorkloadKind};

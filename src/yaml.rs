@@ -21,6 +21,7 @@ mod paths;
 mod print;
 mod read;
 mod scalar;
+mod scene;
 mod skim;
 mod split;
 mod tabs;

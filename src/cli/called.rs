@@ -3,6 +3,7 @@
 //!
 //! Nobody looks for that unless a finding depends on it.
 
+use std::cell::LazyCell;
 use std::fs::DirEntry;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
@@ -61,11 +62,19 @@ pub(super) fn in_folder(folder: &Path) -> Vec<Call> {
         let beside = file.parent().unwrap_or(folder).to_owned();
         paths(&text).into_iter().filter_map(move |(path, is_built)| {
             let is_there = [folder, &beside].iter().any(|top| top.join(&path).exists());
-            let is_plain = is_built && text.contains(&format!("apply -k {path}"));
+            let is_plain = is_built && is_applied_plainly(&text, &path);
             (is_built || is_there).then(|| Call { file: location.clone(), path, is_there, is_plain })
         })
     });
     calls.collect()
+}
+
+/// Whether a text gives a path, and no longer one, to `kubectl apply -k`.
+fn is_applied_plainly(text: &str, path: &str) -> bool {
+    let mut rests = text.split("apply -k ").skip(1).filter_map(|rest| rest.strip_prefix(path));
+    rests.any(|rest| {
+        !rest.trim_start_matches(['/', '.']).starts_with(|next: char| next.is_alphanumeric() || "-_$".contains(next))
+    })
 }
 
 /// These files, and what is in them.
@@ -122,18 +131,14 @@ pub(super) fn player_of(manifest: &Path, played: &dyn Fn(&Path) -> Named) -> Opt
     let top = context_of(manifest.parent()?)?;
     let location = slashes(manifest);
     let is_it = |path: &str| may_lead_to(path, &location);
-    let by_itself = || {
+    let by_itself = LazyCell::new(|| {
         let text = read(manifest)?;
         let mut heading = text.lines().take_while(|line| line.is_empty() || line.starts_with(['#', '-']));
         let marks = [&["Created with podman-"], PLAYS].concat();
         heading.any(|line| marks.iter().any(|mark| line.contains(mark))).then(|| manifest.to_owned())
-    };
-    let by_others = |folder| played(folder).iter().find(|(_, path)| is_it(path)).map(|(file, _)| file.clone());
-    let file = by_itself().or_else(|| folders_above(manifest, &top).find_map(by_others))?;
-    if is_applied(manifest) {
-        return None;
-    }
-    Some(slashes(file.strip_prefix(&top).unwrap_or(&file)).into_owned())
+    });
+    let player = nearest(manifest, &top, |folder| by_itself.clone().or_else(|| naming(&played(folder), is_it)))?;
+    (!is_applied(manifest)).then_some(player)
 }
 
 /// What these files give to `kubectl set`.
@@ -162,9 +167,7 @@ pub(super) fn setter_of(manifest: &Path, set: &dyn Fn(&Path) -> Named) -> Option
         may_lead_to(behind.unwrap_or(path), &location)
             || path.starts_with('/') && manifest.strip_prefix(&top).is_ok_and(|own| Path::new(path).ends_with(own))
     };
-    let by = |folder| set(folder).iter().find(|(_, path)| is_it(path)).map(|(file, _)| file.clone());
-    let file = folders_above(manifest, &top).find_map(by)?;
-    Some(slashes(file.strip_prefix(&top).ok()?).into_owned())
+    nearest(manifest, &top, |folder| naming(&set(folder), is_it))
 }
 
 /// The first of these files that scales something to no pod, and does not scale it up again.
@@ -181,9 +184,18 @@ pub(super) fn stopper_in(folder: &Path) -> Option<PathBuf> {
 
 /// The nearest such file above a manifest, by its path in the project. `stopper` tells what [`stopper_in`] does.
 pub(super) fn stopper_of(manifest: &Path, stopper: &dyn Fn(&Path) -> Option<PathBuf>) -> Option<String> {
-    let top = context_of(manifest.parent()?)?;
-    let file = folders_above(manifest, &top).find_map(stopper)?;
-    Some(slashes(file.strip_prefix(&top).ok()?).into_owned())
+    nearest(manifest, &context_of(manifest.parent()?)?, stopper)
+}
+
+/// The first file that names a manifest.
+fn naming(named: &Named, is_it: impl Fn(&str) -> bool) -> Option<PathBuf> {
+    named.iter().find(|(_, path)| is_it(path)).map(|(file, _)| file.clone())
+}
+
+/// The file that the nearest folder above a manifest has for it, by its path in the project.
+fn nearest(manifest: &Path, top: &Path, of_folder: impl Fn(&Path) -> Option<PathBuf>) -> Option<String> {
+    let file = folders_above(manifest, top).find_map(of_folder)?;
+    Some(slashes(file.strip_prefix(top).unwrap_or(&file)).into_owned())
 }
 
 /// Whether some file says to apply a manifest to a cluster.
@@ -255,6 +267,14 @@ mod tests {
         assert_eq!(built, ["deploy/overlays/prod", "${TOP}/config/crd", "overlays/$ENV", "."]);
         let others: Vec<&str> = found.iter().filter(|(_, is_built)| !is_built).map(|(path, _)| path.as_str()).collect();
         assert_eq!(others, ["shop", "charts/shop", "${KIND}"]);
+    }
+
+    #[test]
+    fn a_longer_path_is_another_one() {
+        let text =
+            "kustomize build --load-restrictor=none prod\nRun `kubectl apply -k prod-eu`, or kubectl apply -k dev.";
+        assert!(is_applied_plainly(text, "prod-eu") && is_applied_plainly(text, "dev"));
+        assert!(!is_applied_plainly(text, "prod"));
     }
 
     #[test]

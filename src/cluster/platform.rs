@@ -30,3 +30,4 @@ pub(super) mod spot;
 pub(super) mod stores;
 pub(super) mod unready;
 pub(super) mod work;
+pub(super) mod workers;

@@ -88,3 +88,8 @@ pub struct VerticalAutoscaler {
     /// `spec.updatePolicy.minReplicas`
     pub min_replicas: Field<i64>,
 }
+
+/// Whether a custom kind is an autoscaler of pods, by its name.
+pub(crate) fn scales_pods(kind: &str) -> bool {
+    kind.ends_with("PodAutoscaler")
+}

@@ -169,6 +169,11 @@ pub struct PriorityClass {
 #[derive(Clone, Debug)]
 pub struct Namespace;
 
+/// Whether a driver mounts a network's file system, and never attaches it. That of CephFS may be told to.
+pub(crate) fn never_attaches(driver: &str) -> bool {
+    names_file_system(driver) && !driver.contains("cephfs")
+}
+
 /// Whether a storage class or a driver is called after a network's file system: `nfs-client`, `efs.csi.aws.com`.
 pub(crate) fn names_file_system(name: &str) -> bool {
     const SYSTEMS: &[&str] = &["nfs", "efs", "cephfs", "azurefile", "smb", "cifs", "glusterfs", "filestore", "juicefs"];

@@ -1,20 +1,23 @@
 //! From manifests to a cluster in which they run: what nobody wrote down is assumed, and said.
 
+mod needs;
+
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use foldhash::HashMap;
 
+use self::needs::{plain_needs, ports};
 use super::live::Live;
 use super::places::{HOSTNAME, REGION, ZONE};
 use super::state::{
-    Budget, Claim, Condition, Limit, Makes, Needs, Never, Node, Operator, Pod, Port, Requirement, Room, Service,
-    Spread, Start, State, Term, Time, Toleration, Workload,
+    Budget, Claim, Condition, Limit, Makes, Needs, Never, Node, Operator, Pod, Room, Service, Spread, Start, State,
+    Term, Time, Workload,
 };
 use super::table::number;
 use crate::cluster::{self, Cluster, Floor, StrategyRefusal, WorkloadRef};
 use crate::lint::Applied;
-use crate::model::{self, Amount, Expression, PodSpec, WorkloadKind};
+use crate::model::{self, Amount, WorkloadKind};
 
 /// What no manifest says.
 #[derive(Clone, Debug)]
@@ -458,91 +461,6 @@ fn pods_of<'c>(cluster: &'c Cluster<'_>, workload: WorkloadRef<'c>, term: &'c mo
         term.namespaces.iter().any(|name| name == own)
     };
     cluster.pods_anywhere(selector).into_iter().filter(is_named).collect()
-}
-
-/// What a pod asks of a node, but for other pods and volumes. Of the labels of nodes only names and zones are known.
-fn plain_needs(spec: &PodSpec, is_live: bool) -> Needs {
-    let mut needs = Needs { node: spec.node_name.known().cloned(), ..Needs::default() };
-    for (name, thousandths) in requests(spec) {
-        match name {
-            "cpu" => needs.cpu = thousandths,
-            "memory" => needs.memory = thousandths / 1000,
-            _ if name.contains('/') && thousandths > 0 => needs.others.push((name.to_owned(), thousandths / 1000)),
-            _ => {}
-        }
-    }
-    needs.tolerations = spec
-        .tolerations
-        .iter()
-        .map(|toleration| Toleration {
-            key: toleration.key.clone(),
-            any_value: toleration.any_value,
-            value: toleration.value.clone(),
-            effect: toleration.effect.clone(),
-        })
-        .collect();
-    let is_known = |key: &str| is_live || [HOSTNAME, ZONE, "metadata.name"].contains(&key);
-    let labels = spec.node_selector.entries.iter().filter(|label| is_known(&label.key));
-    needs.labels = labels.filter_map(|label| Some((label.key.clone(), label.value.known()?.clone()))).collect();
-    let requirement = |expression: &Expression| {
-        let key = expression.key.known().filter(|key| is_known(key))?.clone();
-        let operator = match expression.operator.known() {
-            Some(model::Operator::In) => Operator::In,
-            Some(model::Operator::NotIn) => Operator::NotIn,
-            Some(model::Operator::Exists) => Operator::Exists,
-            Some(model::Operator::DoesNotExist) => Operator::DoesNotExist,
-            None => Operator::Unknown,
-        };
-        let values = expression.values.iter().filter_map(|value| value.known().cloned()).collect();
-        Some(Requirement { key, operator, values })
-    };
-    needs.alternatives = spec.node_terms.iter().map(|term| term.iter().filter_map(requirement).collect()).collect();
-    let wishes = spec.node_wishes.iter().map(|(weight, term)| (*weight, term.iter().filter_map(requirement).collect()));
-    needs.node_wishes = wishes.filter(|(_, term): &(i64, Vec<Requirement>)| !term.is_empty()).collect();
-    needs
-}
-
-/// What a pod asks for, in thousandths: its containers together, or the greediest of the init containers if that is more,
-/// unless the pod says it as a whole.
-/// Source: kubernetes `staging/src/k8s.io/component-helpers/resource/helpers.go`, `PodRequests`.
-fn requests(spec: &PodSpec) -> BTreeMap<&str, i64> {
-    let containers = || spec.containers.iter().chain(&spec.init_containers);
-    let names: BTreeSet<&str> = containers().flat_map(|one| &one.requests).map(|one| &*one.resource).collect();
-    let asks = |container: &model::Container, name: &str| {
-        container.requests.iter().find(|one| &*one.resource == name).map_or(0, |one| one.thousandths)
-    };
-    let sum = |name: &str| {
-        let (mut most, mut beside) = (0_i64, 0_i64);
-        for container in &spec.init_containers {
-            let own = asks(container, name);
-            if container.restart_policy.known().is_some_and(|policy| policy == "Always") {
-                beside = beside.saturating_add(own);
-            } else {
-                most = most.max(own.saturating_add(beside));
-            }
-        }
-        spec.containers.iter().fold(beside, |sum, container| sum.saturating_add(asks(container, name))).max(most)
-    };
-    let mut all: BTreeMap<&str, i64> = names.into_iter().map(|name| (name, sum(name))).collect();
-    all.extend(spec.requests.iter().map(|one| (&*one.resource, one.thousandths)));
-    all
-}
-
-/// The ports of the host that a pod takes.
-/// Source: kubernetes `pkg/apis/core/v1/defaults.go`, `defaultHostNetworkPorts`.
-fn ports(spec: &PodSpec) -> Vec<Port> {
-    let on_host = spec.host_network.known() == Some(&true);
-    let sidecars = spec.init_containers.iter().filter(|container| !container.restart_policy.is_absent());
-    let ports = spec.containers.iter().chain(sidecars).flat_map(|container| &container.ports);
-    let port = |port: &model::ContainerPort| {
-        let number = if on_host && port.host_port.is_absent() { &port.port } else { &port.host_port };
-        Some(Port {
-            number: *number.known().filter(|number| **number > 0)?,
-            protocol: port.protocol.known().map_or("TCP", String::as_str).to_owned(),
-            address: port.host_ip.known().filter(|address| *address != "0.0.0.0").cloned().unwrap_or_default(),
-        })
-    };
-    ports.filter_map(port).collect()
 }
 
 fn namespace(object: &model::Object) -> String {

@@ -6,9 +6,10 @@ use foldhash::HashMap;
 use memchr::memmem;
 
 use super::build::{Builder, Leaf, Opening};
-use super::error::{self, Scene, SyntaxError};
+use super::error::{self, SyntaxError};
 use super::events::{Event, Events, Fault, Problem, What};
 use super::scalar::{self, Tag};
+use super::scene::Scene;
 use super::tabs::{self, Tabs};
 use super::{Style, chars, split};
 use crate::source::{SourceId, Span, to_u32};

@@ -3,8 +3,9 @@
 use std::borrow::Cow;
 use std::ops::Range;
 
-use super::error::{self, SyntaxError};
+use super::error::SyntaxError;
 use super::pass::{APOSTROPHE, Hide, Reader, Stop};
+use super::scene;
 use super::tree::Tree;
 use super::{chars, fast, json};
 use crate::source::SourceId;
@@ -23,7 +24,7 @@ pub fn parse(source: SourceId, text: &str, range: Range<u32>) -> Parsed<'_> {
     match fast::tree(source, text, range.start as usize..range.end as usize) {
         Ok(tree) => Parsed { trees: tree.into_iter().collect(), error: None },
         Err(fast::Stopped::Template(at)) => {
-            Parsed { trees: Vec::new(), error: Some(error::template(source, text, range, at)) }
+            Parsed { trees: Vec::new(), error: Some(scene::template(source, text, range, at)) }
         }
         Err(_) => parse_in_full(source, text, range),
     }

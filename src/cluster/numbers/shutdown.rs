@@ -196,8 +196,7 @@ impl Cluster<'_> {
 
     /// Whether a variable from a ConfigMap tells a container's program to stay on.
     fn is_told_by_config_map(&self, container: ContainerRef<'_>, least: Duration) -> bool {
-        let is_known =
-            |name: &str| OWN_DELAYS.iter().filter_map(|row| row.variable.as_deref()).any(|it| name.contains(it));
+        let is_known = |name: &str| delay_of_variable(name).is_some();
         let variables = if container.config_env.is_empty() { Vec::new() } else { self.written_variables(container) };
         variables
             .iter()
@@ -383,12 +382,13 @@ fn told_delays(container: ContainerRef<'_>) -> impl Iterator<Item = (&OwnDelay, 
         let row = OWN_DELAYS.iter().find(|row| row.is_told_by(flag))?;
         Some((row, word.split_once('=').map(|(_, value)| value).or(next), place))
     });
-    let variables = container.container.env.iter().filter_map(|entry| {
-        let is_known = |variable: &str| entry.name.contains(variable);
-        let row = OWN_DELAYS.iter().find(|row| row.variable.as_deref().is_some_and(is_known))?;
-        Some((row, entry.value.as_deref(), entry.place))
-    });
-    flags.chain(variables)
+    let variables = container.container.env.iter();
+    flags.chain(variables.filter_map(|it| Some((delay_of_variable(&it.name)?, it.value.as_deref(), it.place))))
+}
+
+/// The delay that a variable of this name asks for.
+fn delay_of_variable(name: &str) -> Option<&'static OwnDelay> {
+    OWN_DELAYS.iter().find(|row| row.variable.as_deref().is_some_and(|known| name.contains(known)))
 }
 
 /// Whether a file of settings lets Traefik, Caddy or HAProxy go on accepting requests after the stop signal.

@@ -7,7 +7,7 @@ use crate::cluster::platform::stores::{Data, Store};
 use crate::cluster::{Cluster, Distance, HeldClaim, Of, Reach, StrategyKind, WorkloadRef};
 use crate::model::{
     Amount, Body, Object, PersistentVolume, PersistentVolumeClaim, Spanned, Storage, Volume, WorkloadKind,
-    names_file_system,
+    names_file_system, never_attaches,
 };
 use crate::source::Span;
 
@@ -310,12 +310,11 @@ impl Cluster<'_> {
     /// Source: kubernetes `pkg/volume/nfs/nfs.go`: such a volume is mounted, and never attached.
     pub(in crate::cluster) fn is_of_network(&self, claim: Of<'_, PersistentVolumeClaim>) -> bool {
         let class = claim.storage_class.known();
-        // The driver of CephFS may be told to attach its volumes.
-        let provisioner = class.and_then(|class| self.provisioner_of(class)).filter(|name| !name.contains("cephfs"));
         let named = claim.volume.known();
         let mut volumes = self.linked(&self.all.others, a_volume).filter(|volume| volume.of_network);
-        class.into_iter().chain(provisioner).any(|name| names_file_system(name))
-            || named.is_some_and(|name| volumes.any(|volume| volume.object.name() == name))
+        class.is_some_and(|class| {
+            names_file_system(class) || self.provisioner_of(class).is_some_and(|it| never_attaches(it))
+        }) || named.is_some_and(|name| volumes.any(|volume| volume.object.name() == name))
     }
 
     /// The volumes of nodes that are among the manifests.

@@ -1,14 +1,11 @@
 //! What a container's commands tell about its habits.
 
 use super::image::{is_watcher, stands_aside};
+use super::workers::fetches_work;
 use crate::cluster::{Cluster, ContainerRef, Image};
 use crate::hook;
 use crate::model::{Action, Container, Field};
 
-/// Programs that take jobs from a queue, and how names of such programs end: `rqworker`, `OrderConsumer`.
-const WORKERS: &[&str] = &["celery", "sidekiq", "resque", "worker", "workers", "consumer", "consumers"];
-/// What takes no jobs where such words are: schedulers, and servers whose own processes are called workers.
-const OTHERS: &[&str] = &["beat", "flower", "scheduler", "nginx", "gunicorn", "uvicorn"];
 /// Programs that a server may have beside it in its container, or start for a piece of work, and that serve no clients.
 const HELPERS: &[&str] = &[
     "consul-template",
@@ -26,21 +23,6 @@ const HELPERS: &[&str] = &[
 ];
 
 impl Cluster<'_> {
-    /// The word of a container's command that tells that it takes jobs from a queue.
-    pub fn worker_word<'c>(&self, container: ContainerRef<'c>) -> Option<&'c str> {
-        let words: Vec<&str> = container.container.words().flatten().flat_map(str::split_whitespace).collect();
-        // `--workers 4` is about threads, and so is nginx' `worker_processes 4`.
-        let is_setting = |word: &str| word.starts_with('-') || word.contains('=') || word.contains("worker_processes");
-        let names = words.iter().copied().filter(|word| !is_setting(word));
-        let has = |word: &str, is: fn(&str) -> bool| {
-            word.split(|c: char| !c.is_ascii_alphanumeric()).any(|part| is(&part.to_ascii_lowercase()))
-        };
-        if names.clone().any(|word| has(word, |part| OTHERS.contains(&part))) {
-            return None;
-        }
-        names.clone().find(|word| has(word, |part| WORKERS.iter().any(|known| part.ends_with(known))))
-    }
-
     /// The part of a container's preStop command that makes its readiness probe fail before the delay is over: it
     /// removes the file that the probe looks for, makes the one that must not be there, or tells Envoy to fail its health
     /// checks.
@@ -90,16 +72,6 @@ pub(in crate::cluster) fn is_helper(container: &Container, stopped: &str) -> boo
             (HELPERS.contains(&name) || stands_aside(name) || is_watcher(name) || is_worker())
                 && !is_there_for(container, name)
         })
-}
-
-/// Whether a program is called as one that takes its work from a queue: `sidekiq`, `laravel-worker`.
-fn fetches_work(name: &str) -> bool {
-    const OF_SERVERS: &[&str] = &["fpm", "gunicorn", "http", "nginx", "octane", "puma", "unicorn", "uvicorn", "web"];
-    let serves = |own: &str| own.split(['-', '_']).any(|word| OF_SERVERS.contains(&word));
-    let last = name.rsplit_once(['-', '_']).filter(|(own, _)| !serves(own));
-    let last = last.map(|(_, last)| last);
-    ["sidekiq", "horizon", "celery", "resque"].contains(&name)
-        || last.is_some_and(|last| ["worker", "workers", "consumer", "queue"].contains(&last))
 }
 
 /// Whether the server of a container goes on after a signal that stops others: to SIGQUIT Java answers with a list of its

@@ -2,6 +2,7 @@
 
 use super::exposure::{declares, probes};
 use crate::cluster::platform::image::is_sidecar;
+use crate::cluster::platform::workers::{is_called_a_worker, only_fetches};
 use crate::cluster::{Cluster, ContainerRef, Of, WorkloadRef};
 use crate::model::{ContainerPort, PortRef, Service, ServicePort};
 
@@ -27,19 +28,6 @@ pub enum Strangeness {
     /// It has the port, but other work to do: it is a Job, or a worker.
     Job,
 }
-
-/// What the parts of an application are called that fetch their work themselves.
-const WORKERS: &[&str] = &["beat", "celery", "consumer", "cron", "scheduler", "sidekiq", "worker", "workers"];
-
-/// What starts such a part, whatever it is called: a program, and the word behind it that it takes for that, if any.
-const FETCHERS: &[(&str, Option<&str>)] = &[
-    ("artisan", Some("horizon")),
-    ("artisan", Some("queue:work")),
-    ("celery", Some("beat")),
-    ("celery", Some("worker")),
-    ("rq", Some("worker")),
-    ("sidekiq", None),
-];
 
 /// Among how many workloads behind a Service the server of a worker is looked for.
 const FEW: usize = 8;
@@ -97,7 +85,7 @@ impl Cluster<'_> {
         if containers.peek().is_some() && containers.all(only_fetches) {
             return servers.next().is_some();
         }
-        let is_called_so = |it: WorkloadRef<'_>| it.object.name().split('-').any(|part| WORKERS.contains(&part));
+        let is_called_so = |it: WorkloadRef<'_>| is_called_a_worker(it.object.name());
         let Some(own) = self.containers(workload).next().filter(|_| is_called_so(workload)) else { return false };
         let starts_another = |other: ContainerRef<'c>| {
             other.repository().is_some() && other.repository() == own.repository() && !other.words().eq(own.words())
@@ -147,16 +135,4 @@ impl Cluster<'_> {
         let mut ports = ports.flat_map(|container| &container.container.ports).peekable();
         ports.peek().is_some() && ports.all(is_known)
     }
-}
-
-/// Whether a container starts one of the programs that fetch work, and nothing beside it.
-fn only_fetches(container: ContainerRef<'_>) -> bool {
-    let script = container.words().flatten().collect::<Vec<_>>().join(" ");
-    let script = script.replace("\\\n", " ").replace("2>&1", "").replace("&&", ";");
-    let last = script.trim_end().rsplit([';', '\n']).next().unwrap_or("");
-    let starts = |(program, behind): &(&str, Option<&str>)| {
-        let mut own = last.split_whitespace().skip_while(|word| word.rsplit('/').next() != Some(program));
-        own.next().is_some() && behind.is_none_or(|behind| own.any(|word| word == behind))
-    };
-    container.ports.is_empty() && !script.contains('&') && FETCHERS.iter().any(starts)
 }

@@ -23,8 +23,7 @@ impl Cluster<'_> {
                 .wanted()
                 .filter_map(|(_, value)| value.strip_suffix(PRIMARY))
                 .any(|name| self.has_canary(from, name))
-            || self.lacks_only_a_role(from, selector)
-            || self.labels_itself(from, selector)
+            || self.near_misses(from, selector).any(|near| self.gets_label_later(&near, selector))
             || self.worth_comparing(from, std::iter::empty()).iter().any(|workload| workload.is_put_behind(from.name()))
     }
 
@@ -44,21 +43,13 @@ impl Cluster<'_> {
         })
     }
 
-    /// Whether pods would match but for the label that an elected member changes: the template has its first value.
-    fn lacks_only_a_role(&self, from: &Object, selector: &Selector) -> bool {
-        let mut roles = selector.wanted().filter(|(key, value)| may_come_later(key, &[value]));
-        roles.any(|(role, _)| {
-            self.near_misses(from, selector).any(|near| matches!(near, NearMiss::OneLabel { key, .. } if key == role))
-        })
-    }
-
-    /// Whether pods would match but for a label that one of their own scripts sets: `kubectl label pod $POD mode=active`.
-    fn labels_itself(&self, from: &Object, selector: &Selector) -> bool {
-        self.near_misses(from, selector).any(|near| {
-            let NearMiss::OneLabel { workload, key, .. } = near else { return false };
-            let sets = |(_, text): &(Span, &str)| text.contains(" label ") && text.contains(&format!("{key}="));
-            self.containers(workload).any(|container| self.texts_of(container).iter().any(sets))
-        })
+    /// Whether pods would match but for a label that an elected member changes, so that the template has its first value, or
+    /// that one of their own scripts sets: `kubectl label pod $POD mode=active`.
+    fn gets_label_later(&self, near: &NearMiss<'_>, selector: &Selector) -> bool {
+        let NearMiss::OneLabel { workload, key, .. } = near else { return false };
+        let sets = |(_, text): &(Span, &str)| text.contains(" label ") && text.contains(&format!("{key}="));
+        selector.wanted().any(|(role, value)| role == *key && may_come_later(role, &[value]))
+            || self.containers(*workload).any(|container| self.texts_of(container).iter().any(sets))
     }
 
     /// Whether a template near a workload may be a budget for its pods.

@@ -8,8 +8,9 @@ use std::collections::BTreeSet;
 use globset::{GlobBuilder, GlobSet, GlobSetBuilder};
 use serde_json::{Map, Value as Json, json};
 
+use super::inline::merge;
 use super::keys::first;
-use super::releases::{Release, at, merge, of_argo, str_of};
+use super::releases::{Release, at, of_argo, str_of};
 use crate::compose::Open;
 use crate::source::SourceId;
 use crate::yaml::{Node, Value};

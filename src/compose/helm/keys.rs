@@ -2,7 +2,7 @@
 
 use serde_json::Value as Json;
 
-use super::releases::Set;
+use super::inline::Set;
 use super::scope::{Origin, Step};
 use crate::repair::Target;
 use crate::source::{SourceId, Span};

@@ -6,10 +6,10 @@ use std::ops::Range;
 use std::rc::Rc;
 
 use super::aligned::Aligned;
+use super::inline::Set;
 use super::keys::{self};
 use super::offers::offers;
 use super::printed;
-use super::releases::Set;
 use super::scope::{Origin, Templates};
 use super::template::pieces;
 use super::trace::Trace;

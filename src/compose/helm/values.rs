@@ -2,8 +2,8 @@
 
 use serde_json::{Map, Value as Json};
 
+use super::inline::merge;
 use super::keys::first;
-use super::releases::merge;
 use crate::source::SourceId;
 
 /// All values of a chart as JSON: what it is given in files, the last one winning, then what is `inline`, over its `own`.

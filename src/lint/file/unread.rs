@@ -40,7 +40,7 @@ impl File {
         let span = Span::new(id, range.start, range.end);
         let spanned = |text: &str| Spanned { value: text.to_owned(), span, key: span };
         // An autoscaler is mostly called after what it scales.
-        let name = kind.ends_with("PodAutoscaler").then(|| classify::of_metadata(document, "name:")).flatten();
+        let name = model::scales_pods(kind).then(|| classify::of_metadata(document, "name:")).flatten();
         let name = name.map_or(Field::Absent, |name| Field::Set(spanned(name)));
         self.objects.push(Object {
             api_version: spanned(api_version),

@@ -182,7 +182,7 @@ pub(super) fn volume(object: &Fields<'_, '_>) -> PersistentVolume {
     let of_node = has("local") || has("hostPath");
     let driver = spec.as_ref().and_then(|spec| spec.fields("csi", &CUSTOM)).map(|csi| csi.text("driver"));
     let of_network = ["nfs", "cephfs", "glusterfs", "azureFile"].into_iter().any(has)
-        || driver.is_some_and(|driver| driver.known().is_some_and(|name| crate::model::names_file_system(name)));
+        || driver.is_some_and(|driver| driver.known().is_some_and(|name| crate::model::never_attaches(name)));
     let affinity = spec.as_ref().and_then(|spec| spec.fields("nodeAffinity", &CUSTOM)?.fields("required", &CUSTOM));
     PersistentVolume {
         of_node,

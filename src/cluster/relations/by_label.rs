@@ -1,0 +1,179 @@
+//! Who selects whom: Services and budgets their workloads.
+
+use std::sync::Arc;
+
+use foldhash::HashMap;
+
+use super::matches::{Fit, Matches, Pods};
+use super::scope::{Agreement, Asker, Distance};
+use super::{Candidate, Relations, at, best};
+use crate::join::{Join, by_parts};
+use crate::model::{Body, Object, Selector};
+
+impl Relations {
+    /// Relations by label.
+    pub(super) fn link_selectors(&mut self, objects: &[&Object], join: Join<'_>) {
+        /// So many selectors are looked at faster than they are shared out.
+        const FEW: usize = 512;
+        /// Some take much longer than others, so that halves would keep one thread waiting.
+        const PARTS: usize = 8;
+        let pods = Pods::new(
+            objects,
+            |id| self.templates.targets_of(id).first().copied(),
+            |id, object| self.is_workload(id, object),
+        );
+        let selecting: Vec<Selecting<'_>> =
+            (0..).zip(objects).filter_map(|(id, object)| Selecting::new(id, object)).collect();
+        let part = (selecting.len() / PARTS + 1).max(FEW);
+        let chosen = by_parts(join, selecting, part, &|selecting| {
+            let mut matches = Matches::new(objects, &self.scope, &pods);
+            let mut known = HashMap::default();
+            selecting.iter().map(|selecting| self.chosen(objects, selecting, &mut matches, &mut known)).collect()
+        });
+        let mut asked: HashMap<*const Answer, Asked> = HashMap::default();
+        for Chosen { answer, .. } in &chosen {
+            asked.entry(Arc::as_ptr(answer)).or_default().by += 1;
+        }
+        for Chosen { id, of_service, answer, is_new } in &chosen {
+            let links = if *of_service { &mut self.services } else { &mut self.budgets };
+            if *is_new {
+                answer.possible.iter().for_each(|&target| links.note_possible(target));
+            }
+            let targets = asked.get_mut(&Arc::as_ptr(answer)).map_or(&answer.targets[..], |asked| asked.share(answer));
+            links.insert(*id, targets);
+            if !answer.is_certain {
+                self.uncertain.insert(*id);
+            }
+        }
+        self.services.sort();
+        self.budgets.sort();
+    }
+
+    /// The workloads that a selector is about.
+    fn chosen<'o>(
+        &self,
+        objects: &[&Object],
+        from: &Selecting<'o>,
+        matches: &mut Matches<'o>,
+        known: &mut HashMap<(usize, Asker), Arc<Answer>>,
+    ) -> Chosen {
+        let &Selecting { id, object, selector, everything } = from;
+        let of_service = matches!(object.body, Body::Service(_));
+        let (matched, is_new) = matches.of(object, selector);
+        let beside = matched.in_file_of(id, objects);
+        let asker = if beside.is_empty() { self.scope.asker(object) } else { Asker::File(object.span.source) };
+        let question = (matched.question, asker);
+        if let Some(answer) = known.get(&question) {
+            return Chosen { id, of_service, answer: Arc::clone(answer), is_new: false };
+        }
+        let candidate = |found: &Fit| {
+            let other = at(objects, found.id)?;
+            let Fit { id, certain, agreement } = *found;
+            Some(Candidate { id, distance: self.scope.distance(object, other), agreement, certain })
+        };
+        // Nothing is nearer than the same file.
+        let enough = !beside.is_empty() && !everything && matched.is_certain;
+        let near = if enough { beside.iter().collect() } else { matched.near(self.scope.folder(object)) };
+        let near = near.into_iter().filter_map(candidate);
+        let near: Vec<Candidate> = near.filter(|candidate| candidate.distance <= Distance::Near).collect();
+        // A placeholder in another corner of the project says nothing about this workload.
+        let mut possible: Vec<u32> = near.iter().map(|candidate| candidate.id).collect();
+        if is_new {
+            possible.extend(matched.found.iter().filter(|found| found.certain).map(|found| found.id));
+        }
+        let unclear = near.iter().any(|candidate| !candidate.certain);
+        let all = matched.found.len();
+        let mut targets: Vec<u32> = if everything {
+            let near = near.iter().filter(|candidate| candidate.certain);
+            near.filter(|candidate| candidate.agreement == Agreement::Same).map(|candidate| candidate.id).collect()
+        } else if near.iter().any(|candidate| candidate.certain) {
+            best(&near, object)
+        } else {
+            let related = |found: &&Fit| {
+                at(objects, found.id).is_some_and(|other| {
+                    self.scope.distance(object, other) <= Distance::Near
+                        || self.scope.are_cousins(object, other)
+                        || self.scope.is_shared_by(object, other)
+                })
+            };
+            // What is farther away is no answer where one of the variants beside the object may be.
+            let may_be_beside = matched.found.iter().any(|found| {
+                at(objects, found.id).is_some_and(|other| self.scope.share_folder(object, other)) && !related(&found)
+            });
+            let related: Vec<Candidate> = matched.found.iter().filter(related).filter_map(candidate).collect();
+            if may_be_beside { Vec::new() } else { self.best(objects, &related, object) }
+        };
+        targets.sort_unstable();
+        let is_certain = !unclear && (!targets.is_empty() || all == 0);
+        let answer = Arc::new(Answer { targets, possible, is_certain });
+        known.insert(question, Arc::clone(&answer));
+        Chosen { id, of_service, answer, is_new: true }
+    }
+}
+
+/// A Service or a budget that selects pods.
+struct Selecting<'o> {
+    id: u32,
+    object: &'o Object,
+    selector: &'o Selector,
+    /// Whether it is an empty selector that matches every pod.
+    everything: bool,
+}
+
+impl<'o> Selecting<'o> {
+    fn new(id: u32, object: &'o Object) -> Option<Self> {
+        let (selector, everything) = match &object.body {
+            Body::Service(service) => (service.selector.as_ref().filter(|selector| !selector.is_empty()), false),
+            Body::Budget(budget) => {
+                let selector = budget.selector.as_ref();
+                let empty = selector.is_some_and(Selector::is_empty);
+                // policy/v1beta1: an empty selector matches no pod.
+                (selector.filter(|_| !(empty && budget.v1beta1)), empty)
+            }
+            _ => return None,
+        };
+        Some(Self { id, object, selector: selector?, everything })
+    }
+}
+
+/// What one of them is about.
+struct Chosen {
+    id: u32,
+    of_service: bool,
+    answer: Arc<Answer>,
+    is_new: bool,
+}
+
+/// How many objects have one answer, and how many of them have their part of it.
+#[derive(Default)]
+struct Asked {
+    by: usize,
+    served: usize,
+}
+
+impl Asked {
+    /// The targets for the next object. Where hundreds of objects select the same hundreds of workloads, each gets those in
+    /// its place of the row, and every workload some: all pairs would be more than anybody can look at.
+    fn share<'a>(&mut self, answer: &'a Answer) -> &'a [u32] {
+        /// Up to so many, on either side, every pair counts.
+        const MANY: usize = 64;
+        /// How many workloads an object gets at least.
+        const LEAST: usize = 8;
+        let (all, place) = (answer.targets.len(), self.served);
+        self.served += 1;
+        if self.by <= MANY || all <= MANY {
+            return &answer.targets;
+        }
+        let size = LEAST.max(all.div_ceil(self.by));
+        let start = (place * all / self.by).min(all - size.min(all));
+        answer.targets.get(start..start + size).unwrap_or(&answer.targets)
+    }
+}
+
+/// The workloads that a selector is about, for all objects that ask alike from one place.
+struct Answer {
+    targets: Vec<u32>,
+    /// Those of which nobody can say that it is not about them.
+    possible: Vec<u32>,
+    is_certain: bool,
+}
