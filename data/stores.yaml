@@ -24,7 +24,7 @@
   images: [postgres, postgresql, postgis, timescaledb, timescaledb-ha, pgvector, postgresql-repmgr]
   servers: [postgres, postmaster, pg_ctl, run-postgresql]
   port: 5432
-  folders: [/var/lib/postgresql, /var/lib/pgsql, /bitnami/postgresql]
+  folders: [/var/lib/postgresql, /var/lib/pgsql, /bitnami/postgresql, /home/postgres/pgdata]
   bitnami: [/bitnami/postgresql]
   own_volume: {folder: /var/lib/postgresql/data, before: 18}
   variables: [PGDATA]
@@ -42,6 +42,13 @@
   without: [mysqldump, mysqladmin, mysqlsh]
   waits: true
   source: https://github.com/helm/charts/issues/5154
+
+- name: MariaDB
+  images: [linuxserver/mariadb]
+  servers: [mariadbd, mariadbd-safe]
+  folders: [/config]
+  waits: true
+  source: https://docs.linuxserver.io/images/docker-mariadb/
 
 - name: MariaDB
   images: [mariadb]
@@ -63,6 +70,22 @@
   flags: [--dbpath]
   without: [mongosh, mongos, mongodump, mongoimport]
   source: https://www.oreilly.com/library/view/mongodb-the-definitive/9781449344795/ch20.html
+
+- name: Oracle Database
+  images: [oracle-xe, oracle-free, database/express, database/free, database/enterprise]
+  servers: [container-entrypoint.sh, runOracle.sh]
+  port: 1521
+  folders: [/opt/oracle/oradata]
+  without: [sqlplus]
+  source: https://github.com/oracle/docker-images/tree/main/OracleDatabase/SingleInstance
+
+- name: Dragonfly
+  images: [dragonflydb/dragonfly]
+  servers: [dragonfly]
+  folders: [/data]
+  flags: [--dir]
+  expendable: true
+  source: https://www.dragonflydb.io/docs/managing-dragonfly/backups
 
 - name: Redis
   images: [redis, valkey, redis-stack, redis-stack-server]

@@ -13,16 +13,16 @@ use std::sync::{Arc, OnceLock};
 
 use super::project::reach::Reported;
 use super::project::{Found, Group, RUNS_LAST, Step, run, weigh};
-use super::worlds::orders::{keep_built, syncs_built};
+use super::worlds::orders::{Applier, keep_built, syncs_built};
 use super::worlds::paths::folder_of;
 use super::worlds::world::World;
-use super::worlds::{Worlds, flux};
+use super::worlds::{Worlds, dropped};
 use super::{File, Project, locate};
 use crate::cluster::{Beside, Purpose, WorkloadRef, is_for_users, is_kustomization};
 use crate::compose::Rendering;
-use crate::finding::Severity;
+use crate::finding::{Finding, Severity};
 use crate::join::{by_parts, in_turn};
-use crate::model::Object;
+use crate::model::{DROPPED, Object};
 use crate::report::{Built, ObjectName, Root};
 use crate::rule;
 use crate::source::{SourceId, Span};
@@ -50,7 +50,7 @@ impl Project<'_> {
     ) -> Vec<Instance> {
         // Overlays often come to the same text, which is then looked at once for all that are applied alike.
         let keeps = |world: &World| {
-            let appliers = self.worlds.map_or(&[][..], |worlds| &worlds.appliers);
+            let appliers = self.worlds.map_or(&[][..], |worlds| Applier::unless_usual(&worlds.appliers));
             !appliers.is_empty() && world.file.objects.iter().any(|object| keep_built(appliers, world, object))
         };
         let mut by_text: BTreeMap<(u64, bool), Vec<&World>> = BTreeMap::new();
@@ -148,10 +148,10 @@ impl Project<'_> {
                 project.cluster.expect(&files.flat_map(|file| &file.objects).collect::<Vec<_>>());
             }
             let is_looked_up = alike.iter().all(|world| self.looks_up_scale(world));
-            let keep =
-                |object: &Object| is_looked_up || alike.iter().all(|world| keep_built(&worlds.appliers, world, object));
+            let appliers = Applier::unless_usual(&worlds.appliers);
+            let keep = |object: &Object| is_looked_up || alike.iter().all(|world| keep_built(appliers, world, object));
             project.cluster.leave_scales(keep);
-            let syncs: Vec<_> = alike.iter().flat_map(|world| syncs_built(&worlds.appliers, world)).collect();
+            let syncs: Vec<_> = alike.iter().flat_map(|world| syncs_built(appliers, world)).collect();
             project.cluster.sync_as(|_| syncs.clone());
         }
         let carriers: Vec<Carrier<'_>> = alike.iter().map(|world| Carrier { project: self, world }).collect();
@@ -181,10 +181,8 @@ impl Project<'_> {
                 !ASK_FOR_BUDGET.contains(&rule.id)
                     || !self.cluster.guards_among(&project.cluster, finding.subject) && !alike.iter().any(is_beside)
             });
-            if self.worlds.is_some_and(|worlds| alike.iter().all(|world| worlds.is_by_flux(world))) {
-                for (_, finding) in &mut found {
-                    flux::tell(finding, locate::object_at(&first.file, finding.span));
-                }
+            for (_, finding) in found.iter_mut().filter(|(_, finding)| finding.message.contains(DROPPED)) {
+                self.tell_who_drops_built(finding, alike, locate::object_at(&first.file, finding.span));
             }
             if first.rendering.is_chart {
                 // Of two equal keys Helm takes either.
@@ -211,6 +209,18 @@ impl Project<'_> {
             }
         }
         instances
+    }
+
+    /// Says what becomes of an unknown field in worlds that Flux or Argo CD applies, all of them.
+    fn tell_who_drops_built(&self, finding: &mut Finding, alike: &[&World], object: Option<&Object>) {
+        let Some(worlds) = self.worlds else { return };
+        if alike.iter().all(|world| worlds.is_by_flux(world)) {
+            return dropped::by_flux(finding, object);
+        }
+        let syncs: Vec<_> = alike.iter().map(|world| syncs_built(&worlds.appliers, world)).collect();
+        if syncs.iter().all(|syncs| !syncs.is_empty()) {
+            dropped::by_argo_cd(finding, object, &syncs.concat());
+        }
     }
 
     /// What is written in the folders of the files that order a chart.

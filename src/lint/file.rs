@@ -428,7 +428,7 @@ impl File {
         if self.is_silent() {
             return;
         }
-        self.is_generated = origin::forbids_changes(text);
+        self.is_generated = origin::forbids_changes(text) || !self.source.is_built && origin::is_bundle(text);
         for range in documents {
             let document = text.get(range.start as usize..range.end as usize).unwrap_or("");
             let origin = origin::of_document(document);

@@ -23,10 +23,10 @@ use super::built::evidence::Evidence;
 use super::coverage::coverage;
 use super::file::{duplicates, origin};
 use super::worlds::around::Surroundings;
-use super::worlds::orders::{keep_written, syncs_written};
+use super::worlds::orders::{Applier, keep_written, syncs_written};
 use super::worlds::paths::folder_of;
 use super::worlds::world::World;
-use super::worlds::{Fate, Worlds, flux};
+use super::worlds::{Fate, Worlds, dropped};
 use super::{File, locate};
 use crate::cluster::{Beside, Cluster, OwnImages, Purposes, Repositories, is_patch, perhaps_own};
 use crate::config::{Config, Settings};
@@ -145,7 +145,7 @@ impl<'f> Project<'f> {
             let folder = |id: SourceId| by_id.get(id.0 as usize)?.map(|file| folder_of(file.source.location()));
             cluster.put_aside(|id| folder(id).is_some_and(|folder| worlds.is_left_over(folder)));
         }
-        let appliers = worlds.map_or(&[][..], |worlds| &worlds.appliers);
+        let appliers = worlds.map_or(&[][..], |worlds| Applier::unless_usual(&worlds.appliers));
         if !appliers.is_empty() {
             let folder = |object: &Object| {
                 by_id.get(object.span.source.0 as usize)?.map(|file| folder_of(file.source.location()))
@@ -250,9 +250,8 @@ impl<'f> Project<'f> {
             findings.extend(found.into_iter().filter_map(|(rule, mut finding)| {
                 let of = self.cluster.file_of(finding.subject);
                 let counts = self.worlds.is_none_or(|worlds| worlds.weigh_written(rule, &mut finding, of));
-                if finding.message.contains(DROPPED) && self.is_written_for_flux(finding.span.source) {
-                    let object = self.file(finding.span.source).and_then(|file| locate::object_at(file, finding.span));
-                    flux::tell(&mut finding, object);
+                if finding.message.contains(DROPPED) {
+                    self.tell_who_drops(&mut finding);
                 }
                 let finds_pods = || rule.id == NO_PODS && self.guards_what_is_built(&finding);
                 (counts && reported.has(&finding, group) && !finds_pods()).then_some((rule, finding))
@@ -308,9 +307,15 @@ impl<'f> Project<'f> {
         self.cluster.guards_one_of(finding.subject, built)
     }
 
-    fn is_written_for_flux(&self, id: SourceId) -> bool {
-        let folder = self.file(id).map(|file| folder_of(file.source.location()));
-        self.worlds.zip(folder).is_some_and(|(worlds, folder)| worlds.is_written_for_flux(folder))
+    /// Says what becomes of an unknown field in a file that Flux or Argo CD applies as it is written.
+    fn tell_who_drops(&self, finding: &mut Finding) {
+        let Some((worlds, file)) = self.worlds.zip(self.file(finding.span.source)) else { return };
+        let (folder, object) = (folder_of(file.source.location()), locate::object_at(file, finding.span));
+        if worlds.is_written_for_flux(folder) {
+            dropped::by_flux(finding, object);
+        } else {
+            dropped::by_argo_cd(finding, object, &syncs_written(&worlds.appliers, folder));
+        }
     }
 
     fn fate(&self, id: SourceId) -> Option<Fate> {

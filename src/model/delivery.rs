@@ -32,6 +32,12 @@ pub struct ArgoSync {
     pub respects: bool,
 }
 
+impl ArgoSync {
+    /// The annotation by which an object has options of its own.
+    /// Source: argo-cd `docs/user-guide/sync-options.md`, "Server-Side Apply".
+    pub(crate) const OPTIONS: &str = "argocd.argoproj.io/sync-options";
+}
+
 /// A folder of a repository.
 #[derive(Clone, Debug)]
 pub struct Folder {

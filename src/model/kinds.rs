@@ -27,7 +27,7 @@ const RELEVANT: &[&str] = &[
     "APIService", "Application", "ApplicationSet", "Canary", "CloneSet", "Component", "CronJob", "DaemonSet", "Deployment", "DeploymentConfig", "GRPCRoute", "Gateway", "GitRepository", "HTTPRoute",
     "HTTPScaledObject", "HorizontalPodAutoscaler", "Ingress", "Job", "Kustomization", "MutatingWebhookConfiguration", "Namespace", "PersistentVolume", "PersistentVolumeClaim", "Pod", "PodDisruptionBudget",
     "PriorityClass", "ReplicaSet", "ReplicationController", "ResourceQuota", "Rollout", "Route", "ScaledObject", "Service", "ServiceMonitor", "StatefulSet", "StorageClass", "TCPRoute",
-    "TLSRoute", "TargetGroupBinding", "UDPRoute", "ValidatingWebhookConfiguration", "VerticalPodAutoscaler", "VirtualService",
+    "TLSRoute", "TargetGroupBinding", "UDPRoute", "VMServiceScrape", "ValidatingWebhookConfiguration", "VerticalPodAutoscaler", "VirtualService",
 ];
 
 /// A kind that is read, by group and name: names alone collide.
@@ -111,7 +111,8 @@ impl Kind {
             ("source.toolkit.fluxcd.io", "GitRepository") => Self::FluxRepository,
             ("argoproj.io", "Application") => Self::ArgoApplication,
             ("argoproj.io", "ApplicationSet") => Self::ArgoApplicationSet,
-            ("monitoring.coreos.com", "ServiceMonitor") => Self::ServiceMonitor,
+            ("monitoring.coreos.com" | "azmonitoring.coreos.com", "ServiceMonitor")
+            | ("operator.victoriametrics.com", "VMServiceScrape") => Self::ServiceMonitor,
             ("apiregistration.k8s.io", "APIService") => Self::ApiService,
             _ => Self::Other,
         }

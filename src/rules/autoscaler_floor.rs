@@ -1,4 +1,4 @@
-use crate::cluster::{Cluster, ZeroRejection};
+use crate::cluster::{Cluster, Purpose, ZeroRejection};
 use crate::finding::Finding;
 use crate::words::count;
 
@@ -23,8 +23,8 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         if let Some(obstacle) = cluster.may_run_twice(workload).obstacle() {
             (help, repair) = (format!("{}, {help}", obstacle.condition()), None);
         }
-        // No pod at night is a choice.
-        if minimum == 0 && written.is_some() {
+        // No pod at night is a choice, and so is one pod for what is there to be tried.
+        if minimum == 0 && written.is_some() || cluster.purpose_of(workload.object) != Purpose::Use {
             repair = None;
         }
         if cluster.lacks_budget(workload) {

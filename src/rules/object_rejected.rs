@@ -15,6 +15,16 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         let refused = format!("the API server refuses {}", object.title());
         out.push(misnamed(&refused, name).about(object.subject()));
     }
+    for (service, port) in cluster.nameless_ports() {
+        let refused = format!("the API server refuses {}", service.title());
+        let finding = match port.name.set() {
+            Some(name) => Finding::at(name.span, format!("{refused}: two of its ports are called `{}`", name.value))
+                .label("taken"),
+            None => Finding::at(port.place.place(), format!("{refused}: it has several ports, and one has no name"))
+                .label("no `name`"),
+        };
+        out.push(finding.help("give each port a name of its own").about(service.subject()));
+    }
     for autoscaler in cluster.autoscalers() {
         let Some((field, due)) = autoscaler.rejection() else {
             out.extend(to_zero(cluster, autoscaler));

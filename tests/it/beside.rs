@@ -303,10 +303,10 @@ fn a_template_by_its_name_may_make_the_pods_of_a_service() {
              spec: {{containers: [{{name: tide, image: 'example/tide:1'}}]}}\n"
         )
     };
-    let (template, other) = (workload("tide"), workload("tides"));
+    let (template, other) = (workload("tide"), workload("moon"));
     for (name, templates) in [("tide.yaml.j2", 1), ("tide.tmpl", 1), ("tide.txt", 0)] {
         let folder =
-            project(&[("k8s/service.yaml", service), ("k8s/tides.yaml", &other), (&format!("k8s/{name}"), &template)]);
+            project(&[("k8s/service.yaml", service), ("k8s/moon.yaml", &other), (&format!("k8s/{name}"), &template)]);
         let (_, out, _) = run(&folder, &["--output-format", "full", "--select", "service-selects-nothing"]);
         assert_eq!(out.matches("a template: render it").count(), templates, "{out}");
         assert_eq!(out.contains("selects no pod"), templates == 0, "{out}");

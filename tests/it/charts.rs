@@ -619,3 +619,18 @@ fn a_budget_beside_a_release_guards_its_pods() {
         assert_eq!(severities(), warnings, "{name}");
     }
 }
+
+#[test]
+fn a_webhook_of_a_chart_leaves_out_the_namespace_of_its_release() {
+    let Some((project, write)) = begin_chart("charts/web") else { return };
+    let webhook = "apiVersion: admissionregistration.k8s.io/v1\nkind: ValidatingWebhookConfiguration\nmetadata: {name: web}\n\
+                   webhooks:\n  - name: pods.shop.net\n    clientConfig: {service: {name: web, namespace: {{ .Release.Namespace }} } }\n    \
+                   rules: [{apiGroups: [''], apiVersions: [v1], operations: [CREATE], resources: [pods]}]\n---\n\
+                   apiVersion: v1\nkind: Service\nmetadata: {name: web}\nspec: {selector: {app: web}, ports: [{port: 443}]}\n---\n\
+                   apiVersion: apps/v1\nkind: Deployment\nmetadata: {name: web}\nspec:\n  selector: {matchLabels: {app: web}}\n  \
+                   template:\n    metadata: {labels: {app: web}}\n    spec: {containers: [{name: web, image: 'shop.net/web:1'}]}\n";
+    write("charts/web/templates/web.yaml", webhook);
+    let report = report(project.path(), &["--isolated", "--select", "webhook-blocks-itself"]);
+    let help = report["diagnostics"][0]["help"].as_str().unwrap();
+    assert!(help.contains("values: [{{ .Release.Namespace }}]"), "{help}");
+}

@@ -290,6 +290,10 @@ fn what_is_meant_or_of_others_is_not_fixed() {
                     spec: {scaleTargetRef: {name: web}, minReplicaCount: 0, triggers: [{type: cron}]}\n";
     let unready = "apiVersion: v1\nkind: Service\nmetadata: {name: vault}\nspec:\n  publishNotReadyAddresses: true\n  \
                    selector: {app: vault}\n  ports: [{port: 8200}]\n";
+    let definition = "apiVersion: apiextensions.k8s.io/v1\nkind: CustomResourceDefinition\nmetadata:\n  annotations:\n    \
+                      controller-gen.kubebuilder.io/version: v0.18.0\n  name: meshes.shop.net\n---\n";
+    let with_port =
+        workload("Deployment", "", "").replace("web:1'", "web:1', ports: [{name: http, containerPort: 80}]");
     for (rule, path, text) in [
         ("statefulset-update-stalled", "web.yaml", workload("StatefulSet", "  updateStrategy: {type: OnDelete}\n", "")),
         ("spread-selector-mismatch", "web.yaml", workload("Deployment", "  replicas: 1\n", apart)),
@@ -301,10 +305,34 @@ fn what_is_meant_or_of_others_is_not_fixed() {
         ("single-replica", "web.yaml", workload("Deployment", alone, "") + service),
         ("autoscaler-floor", "web.yaml", workload("Deployment", "", "") + service + at_night),
         ("publish-not-ready-addresses", "web.yaml", unready.to_owned()),
+        ("wrong-type", "mesh.yaml", definition.to_owned() + &workload("Deployment", "  replicas: \"2\"\n", "")),
+        (
+            "autoscaler-floor",
+            "staging/web.yaml",
+            workload("Deployment", "", "") + service + &at_night.replace(": 0", ": 1"),
+        ),
+        ("service-target-port-unresolved", "web.yaml", with_port + &service.replace("80", "80, targetPort: proxy")),
         ("wrong-type", "mesh/upstream/web.yaml", workload("Deployment", "  replicas: \"2\"\n", "")),
     ] {
         let report = lint(&[(path.to_owned(), text)], &Config { select: vec![rule.to_owned()], ..Config::default() });
         let fixes: Vec<bool> = report.diagnostics.iter().map(|found| found.finding.fix.is_some()).collect();
         assert_eq!(fixes, [false], "{rule}");
     }
+}
+
+#[test]
+fn a_delay_is_no_safe_fix_where_each_update_waits_for_it() {
+    let applicability = |strategy: &str| {
+        let text = format!(
+            "apiVersion: v1\nkind: Service\nmetadata: {{name: web}}\nspec: {{selector: {{app: web}}, ports: [{{port: 80}}]}}\n---\n\
+             apiVersion: apps/v1\nkind: Deployment\nmetadata: {{name: web}}\nspec:\n  replicas: 3\n  strategy: {{type: {strategy}}}\n  \
+             selector: {{matchLabels: {{app: web}}}}\n  template:\n    metadata: {{labels: {{app: web}}}}\n    \
+             spec: {{containers: [{{name: web, image: 'shop.net/web:1'}}]}}\n"
+        );
+        let config = Config { select: vec!["missing-prestop-delay".to_owned()], ..Config::default() };
+        let report = lint(&[("web.yaml".to_owned(), text)], &config);
+        report.diagnostics[0].finding.fix.as_ref().map(|fix| fix.applicability)
+    };
+    assert_eq!(applicability("RollingUpdate"), Some(Applicability::Safe));
+    assert_eq!(applicability("Recreate"), Some(Applicability::Unsafe));
 }

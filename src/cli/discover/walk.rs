@@ -102,7 +102,9 @@ fn is_named_like_a_template(name: &str) -> bool {
     let Some((stem, ending)) = name.rsplit_once('.') else { return false };
     let is_of_yaml = [".yaml", ".yml"].iter().any(|extension| stem.ends_with(extension));
     match ending {
-        "erb" | "gotmpl" | "j2" | "jinja" | "jinja2" | "template" => is_of_yaml,
+        "envsubst" | "erb" | "gotmpl" | "hbs" | "j2" | "jinja" | "jinja2" | "mustache" | "template" | "tftpl" => {
+            is_of_yaml
+        }
         "tmpl" | "tpl" => is_of_yaml || !stem.contains('.') && !stem.starts_with('_'),
         _ => false,
     }

@@ -17,6 +17,9 @@ const NO_ELECTION: &str = "disableleaderelection";
 const OF_STORES: &[i64] =
     &[2181, 1433, 1883, 3306, 4222, 5432, 5672, 5984, 6379, 8200, 8983, 9042, 9092, 11211, 27017, 61616];
 
+/// What their ports are called, whatever their numbers.
+const PORTS_OF_STORES: &[&str] = &["amqp", "memcached", "mongodb", "mqtt", "mysql", "postgres", "postgresql", "redis"];
+
 /// What programs are called that start work when it is due.
 const CLOCKS: &[&str] = &["scheduler", "cron", "crond", "singleton"];
 
@@ -210,7 +213,8 @@ fn state_in(container: ContainerRef<'_>) -> Option<(Span, &'static str)> {
     }
     let port = own.ports.iter().find(|port| {
         let is_other = port.name.known().is_some_and(|name| name.contains("metrics") || name.contains("grpc"));
-        port.port.known().is_some_and(|port| OF_STORES.contains(port)) && !is_other
+        let is_called_so = port.name.known().is_some_and(|name| PORTS_OF_STORES.contains(&name.as_str()));
+        is_called_so || port.port.known().is_some_and(|port| OF_STORES.contains(port)) && !is_other
     })?;
     (!is_in_front(own)).then_some((port.span, "a server that listens here mostly has data of its own"))
 }

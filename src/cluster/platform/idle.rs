@@ -13,6 +13,7 @@ const WAITING: &[&str] = &[
     "-ec",
     "-ce",
     "-lc",
+    "--",
     "sleep",
     "pause",
     "tail",
@@ -59,7 +60,8 @@ fn waits(container: &Container) -> bool {
     match container.words().collect::<Option<Vec<&str>>>() {
         Some(words) if words.is_empty() => {
             // Source: kubernetes `test/images/agnhost/Dockerfile`. The documentation's `dnsutils` is one.
-            let waiting = ["pause", "pause-amd64", "agnhost"];
+            // `startup-script` runs a script once for each node.
+            let waiting = ["pause", "pause-amd64", "agnhost", "startup-script"];
             container.image().is_some_and(|image| waiting.contains(&Image::parse(image).name))
         }
         Some(words) => only_waiting(&words) || waits_in_the_end(&words),
@@ -85,7 +87,7 @@ const STARTERS: &[&str] = &[
 
 /// Whether a shell's script does a piece of work and then waits for good: `install --once && sleep infinity`.
 fn waits_in_the_end(words: &[&str]) -> bool {
-    let [.., flag, script] = words else { return false };
+    let ([.., flag, "--", script] | [.., flag, script]) = words else { return false };
     let commands = script.split(['\n', ';']).flat_map(|line| line.split("&&")).map(str::trim);
     let commands: Vec<&str> = commands.filter(|command| !command.is_empty()).collect();
     let (last, work) = match commands.as_slice() {
@@ -143,7 +145,8 @@ mod tests {
 
     #[test]
     fn waiting_is_told_from_work() {
-        let waiting: [&[&str]; 6] = [
+        let waiting: [&[&str]; 7] = [
+            &["/bin/bash", "-c", "--", "while true; do sleep 30; done;"],
             &["/bin/cat"],
             &["/bin/sleep", "infinity"],
             &["tail", "-f", "/dev/null"],

@@ -197,7 +197,9 @@ impl Cluster<'_> {
         if asked("linkerd.io/inject", "disabled") || native.iter().any(|key| asked(key, "true")) {
             return None;
         }
-        let is_regular = native.iter().any(|key| asked(key, "false"));
+        // The releases that were called stable ended with 2.14.
+        let is_old = annotations.value("config.linkerd.io/proxy-version").is_some_and(|it| it.starts_with("stable-2."));
+        let is_regular = is_old || native.iter().any(|key| asked(key, "false"));
         // Linkerd 2.20 uses native sidecars where Kubernetes has them (linkerd2#15267).
         let until = (self.has(Feature::NativeSidecars) && !is_regular).then_some("2.20");
         if let Some(label) = annotations.get(LINKERD_WAIT) {

@@ -7,7 +7,7 @@ use crate::cluster::relations::select::{Match, matches};
 use crate::cluster::{Cluster, Distance, Feature, Of, WorkloadRef, port_name_mistake};
 use crate::model::{
     Actions, Autoscaler, AutoscalerKind, Body, Container, Field, Label, Labels, Object, PodTemplate, Probe, Problem,
-    Selector, Spanned, Volume, WorkloadKind,
+    Selector, Service, ServicePort, Spanned, Volume, WorkloadKind,
 };
 use crate::near::nearest;
 use crate::source::Span;
@@ -153,6 +153,19 @@ impl Cluster<'_> {
             // Kustomize gives a Namespace another name.
             let may_change = object.metadata.owned || self.has_kustomization_near(object);
             (!may_change).then_some((Of { id, object, body: object }, name))
+        })
+    }
+
+    /// The Services with several ports, each with its first port that has no name, or that of an earlier one. A patch names
+    /// ports by their numbers.
+    pub fn nameless_ports(&self) -> impl Iterator<Item = (Of<'_, Service>, &ServicePort)> {
+        self.services().filter(|service| service.ports.len() > 1).filter_map(|service| {
+            let mut names = BTreeSet::new();
+            let is_nameless = |port: &&ServicePort| port.name.is_absent();
+            let ports = || service.body.ports.iter();
+            let taken = || ports().find(|port| port.name.known().is_some_and(|name| !names.insert(name)));
+            let port = ports().find(is_nameless).or_else(taken)?;
+            (!self.has_kustomization_near(service.object)).then_some((service, port))
         })
     }
 

@@ -103,6 +103,9 @@ static BY_IMAGE: LazyLock<HashMap<&str, usize>> = LazyLock::new(|| {
 /// What images call the script that starts their server.
 const START_SCRIPTS: &[&str] = &["docker-entrypoint.sh", "entrypoint.sh", "run.sh", "start.sh"];
 
+/// By how many letters a folder is called after a system: `postgres`, `mongo`.
+const LETTERS_OF_A_NAME: usize = 5;
+
 /// A server that keeps data.
 #[derive(Copy, Clone)]
 pub struct Store<'c> {
@@ -244,7 +247,8 @@ impl Cluster<'_> {
         let Some(mount) = mounts.clone().find(|mount| is_used(&mount.path)).or_else(|| mounts.next()) else {
             let lasting = |volume: &Volume| !matches!(volume.storage, Storage::Files | Storage::Temporary);
             let elsewhere = volumes.iter().any(lasting) || container.workload.claim_templates > 0;
-            return if elsewhere { Data::Unknown } else { Data::Nowhere(None) };
+            let missed = || official.and_then(|image| mounted_elsewhere(container, system, &image, volumes));
+            return if elsewhere { missed().map_or(Data::Unknown, Data::Missed) } else { Data::Nowhere(None) };
         };
         let volume = mount.volume.as_ref().and_then(volume_of);
         let keeps = |volume: &Volume| !matches!(volume.storage, Storage::Files | Storage::Temporary);
@@ -287,10 +291,40 @@ impl Cluster<'_> {
     }
 }
 
+/// A volume that is mounted where others keep the data of such a server, and of which nothing tells the official image:
+/// `/var/lib/mongodb`.
+fn mounted_elsewhere<'c>(
+    container: ContainerRef<'c>,
+    system: &'static System,
+    image: &Image<'_>,
+    volumes: &'c [Volume],
+) -> Option<Missed<'c>> {
+    let stem = system.name.get(..LETTERS_OF_A_NAME)?.to_ascii_lowercase();
+    let is_for_data = |path: &str| {
+        path.strip_prefix("/var/lib/").is_some_and(|rest| rest.starts_with(&stem) && may_hold_data(path, "/var/lib"))
+    };
+    let mount = container.container.mounts.iter().find(|mount| is_for_data(&mount.path) && !mount.read_only)?;
+    let volume = volumes.iter().find(|volume| volume.name.known() == mount.volume.as_ref());
+    let own = system.own_volume.as_ref().filter(|own| own.is_in(image)).map(|own| &own.folder);
+    let writes_to = system.begins_in.as_ref().or(own).or(system.folders.first())?;
+    let is_lasting = volume.is_none_or(|volume| !matches!(volume.storage, Storage::Files | Storage::Temporary));
+    let may_be_told = names(container, &mount.path) || has_settings(container, volumes) || container.env_from;
+    let variable = system.variables.first().map(String::as_str);
+    (is_lasting && !may_be_told).then_some(Missed {
+        volume,
+        mounted: &mount.path,
+        writes_to,
+        variable,
+        is_covered: false,
+    })
+}
+
 fn system_by_image(container: ContainerRef<'_>) -> Option<&'static System> {
     let image = Image::parse(container.container.image()?);
     let row = |name: &str| BY_IMAGE.get(name).copied();
-    let first = row(without_version(image.name)).into_iter().chain(row(image.last(2))).min()?;
+    // Who copies images into a registry without folders keeps their maker in the name.
+    let name = image.name.strip_prefix("bitnami-").unwrap_or(image.name);
+    let first = row(without_version(name)).into_iter().chain(row(image.last(2))).min()?;
     SYSTEMS.get(first)
 }
 

@@ -40,7 +40,7 @@ impl Cluster<'_> {
             return None;
         }
         // The test of a chart is there for a moment, and only when somebody asks for it.
-        let is_there = |workload: &WorkloadRef<'_>| workload.is_job() || workload.is_long_running();
+        let is_there = |it: &WorkloadRef<'_>| it.is_job() && !runs_at_the_end(*it) || it.is_long_running();
         let workloads: Vec<WorkloadRef<'c>> = self.workloads_of_service(service).filter(is_there).collect();
         let [_, _, ..] = workloads.as_slice() else { return None };
         service.body.traffic_ports().find_map(|port| {
@@ -135,4 +135,9 @@ impl Cluster<'_> {
         let mut ports = ports.flat_map(|container| &container.container.ports).peekable();
         ports.peek().is_some() && ports.all(is_known)
     }
+}
+/// Whether Helm runs a Job only when its release is removed, and the Service with it.
+fn runs_at_the_end(job: WorkloadRef<'_>) -> bool {
+    let hooks = job.object.metadata.annotations.value("helm.sh/hook");
+    hooks.is_some_and(|hooks| hooks.split(',').all(|hook| hook.trim().ends_with("-delete")))
 }

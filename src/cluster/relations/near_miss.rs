@@ -3,7 +3,7 @@
 use super::scope::agreement;
 use super::select::{Match, matches, meets};
 use crate::cluster::{Cluster, Distance, Of, WorkloadRef, budget};
-use crate::model::{Budget, Expression, Labels, Object, Operator, Selector, Service, typing_mistakes};
+use crate::model::{Budget, Expression, Label, Labels, Object, Operator, Selector, Service, typing_mistakes};
 
 /// A workload that a selector just misses.
 pub enum NearMiss<'c> {
@@ -19,7 +19,8 @@ pub enum NearMiss<'c> {
         key: String,
         /// The value that the pods have; `None` when they have no such label.
         actual: Option<String>,
-        /// The label by which the pods have the name that was asked for: `app.kubernetes.io/name` in place of `app`.
+        /// The label by which the pods have the name that was asked for: `app.kubernetes.io/name` in place of `app`, or
+        /// the key without its slip.
         named_by: Option<String>,
         /// The one of `matchExpressions` that asks for the label.
         expression: Option<&'c Expression>,
@@ -239,7 +240,13 @@ fn one_label<'c>(workload: WorkloadRef<'c>, labels: &Labels, selector: &'c Selec
     let actual = labels.value(key).map(str::to_owned);
     let wanted = selector.labels.value(key).filter(|_| actual.is_none() && NAMING.contains(&key.as_str()));
     let named_by = wanted.and_then(|name| NAMING.iter().find(|key| labels.value(key) == Some(name)));
-    let named_by = named_by.map(|key| (*key).to_owned());
+    let misspelled = || {
+        let wanted = selector.labels.value(key).filter(|_| actual.is_none())?;
+        let is_meant = |own: &&Label| own.value.known().is_some_and(|it| it == wanted) && is_slip_of_key(key, &own.key);
+        let own = labels.entries.iter().find(is_meant).filter(|own| selector.labels.get(&own.key).is_none())?;
+        Some(own.key.clone())
+    };
+    let named_by = named_by.map(|key| (*key).to_owned()).or_else(misspelled);
     expression.is_none_or(asks).then(|| NearMiss::OneLabel { workload, key: key.clone(), actual, named_by, expression })
 }
 
@@ -259,7 +266,33 @@ pub(super) fn resembles(a: &str, b: &str) -> bool {
         rest.is_some_and(is_version) || says_more(long, short)
     };
     let slip = a.len().min(b.len()) >= SHORTEST && strsim::osa_distance(a, b) <= FURTHEST && !are_siblings(a, b);
-    without_digits(a) != without_digits(b) && (slip || part(a, b) || part(b, a))
+    without_digits(a) != without_digits(b) && (slip || is_short_slip(a, b) || part(a, b) || part(b, a))
+}
+
+/// Whether a short word is another one with two letters swapped, with one doubled, or in the plural. With any other letter
+/// it is another word: `cart` and `card`.
+fn is_short_slip(a: &str, b: &str) -> bool {
+    const SHORTEST: usize = 3;
+    let sorted = |word: &str| {
+        let mut letters: Vec<u8> = word.bytes().collect();
+        letters.sort_unstable();
+        letters
+    };
+    let (short, long) = if a.len() <= b.len() { (a, b) } else { (b, a) };
+    let same = short.bytes().zip(long.bytes()).take_while(|(short, long)| short == long).count();
+    let is_doubled = || same > 0 && long.as_bytes().get(same) == long.as_bytes().get(same - 1);
+    short.len() >= SHORTEST
+        && typing_mistakes(a, b) == 1
+        && if a.len() == b.len() {
+            sorted(a) == sorted(b)
+        } else {
+            is_doubled() || long.strip_suffix('s') == Some(short)
+        }
+}
+
+/// Whether two keys of labels differ in one letter. Numbers tell things apart.
+fn is_slip_of_key(a: &str, b: &str) -> bool {
+    typing_mistakes(a, b) == 1 && a.matches(char::is_numeric).eq(b.matches(char::is_numeric))
 }
 
 /// Whether two values differ in a word that is too short for so many mistakes: `shop-us` and `shop-eu`.
@@ -349,6 +382,8 @@ mod tests {
         for (one, other) in [("shop-us", "shop-eu"), ("redis-a", "redis-b"), ("db-east", "db-west")] {
             assert!(!resembles(one, other), "{one}");
         }
+        assert!(resembles("cart", "carts") && resembles("shopp", "shop") && resembles("wbe", "web"));
+        assert!(!resembles("cart", "card") && !resembles("web", "webx") && !resembles("db", "bd"));
         assert!(resembles("orders-bd", "orders-db") && resembles("shop-apl", "shop-api"));
     }
 }

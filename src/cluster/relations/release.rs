@@ -181,8 +181,11 @@ impl Cluster<'_> {
                 written: wanted.written(),
                 place: wanted.place,
                 major: pace == Pace::Major,
+                // `1.0` is what people write who never count releases, in the tag as in the label.
                 moves: is_set_by_tool(wanted.key)
-                    || holds_version(wanted.key) && self.is_of_image(workload, wanted.value),
+                    || holds_version(wanted.key)
+                        && wanted.value.trim_start_matches('v') != "1.0"
+                        && self.is_of_image(workload, wanted.value),
                 workload,
             })
         })

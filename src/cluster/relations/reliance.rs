@@ -6,7 +6,7 @@ use super::demand::Demand;
 use super::purpose::{Purpose, is_for_users, is_of_environment};
 use crate::cluster::platform::data::{CONSOLES, holds};
 use crate::cluster::platform::image::{Image, is_sidecar, stands_aside};
-use crate::cluster::{Cluster, Of, WorkloadRef};
+use crate::cluster::{Cluster, ContainerRef, Of, WorkloadRef};
 use crate::finding::{Finding, Subject};
 use crate::model::{Autoscaler, Body, Budget, Container, InlinePatch, Kustomization, Object, Route, WorkloadKind};
 use crate::source::Span;
@@ -174,7 +174,12 @@ impl Cluster<'_> {
                     && exposure.service.body.internal_traffic_policy.known().is_none_or(|policy| policy != "Local")
             }) && self.sign_of_owner(workload).or_else(|| self.sign_in_front(workload)).is_none()
         };
-        !self.is_on_trial(workload) && !self.can_wait(workload) && !collects()
+        // Nobody can ask an agent without a port for anything.
+        let only_reports = || {
+            let is_agent = |it: ContainerRef<'_>| it.ports.is_empty() && it.name().rsplit('-').next() == Some("agent");
+            self.services_of(workload).next().is_none() && self.containers(workload).all(is_agent)
+        };
+        !self.is_on_trial(workload) && !self.can_wait(workload) && !collects() && !only_reports()
     }
 
     /// Why somebody relies on what a finding is about, if that is a workload or one of its containers.

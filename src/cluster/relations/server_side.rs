@@ -3,9 +3,6 @@
 use crate::cluster::{Cluster, WorkloadRef};
 use crate::model::{ArgoSync, Body, Object};
 
-/// Source: argo-cd `docs/user-guide/sync-options.md`, "Server-Side Apply".
-const SYNC_OPTIONS: &str = "argocd.argoproj.io/sync-options";
-
 /// Who applies a workload on the server.
 #[derive(Copy, Clone, Debug, PartialEq, Eq)]
 pub enum ServerSideApplier {
@@ -47,7 +44,7 @@ impl Cluster<'_> {
             return Some(ServerSideApplier::Flux);
         }
         let on_server: Vec<&ArgoSync> = self.syncs_of(workload).iter().filter(|sync| sync.is_on_server).collect();
-        let options = workload.object.metadata.annotations.value(SYNC_OPTIONS).unwrap_or("");
+        let options = workload.object.metadata.annotations.value(ArgoSync::OPTIONS).unwrap_or("");
         let asks = |wanted: &str| options.split(',').any(|option| option.trim() == wanted);
         // An object's own options win.
         let is_asked = asks("ServerSideApply=true") || !on_server.is_empty() && !asks("ServerSideApply=false");

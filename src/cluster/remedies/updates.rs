@@ -111,23 +111,33 @@ impl Cluster<'_> {
     /// What to do where several pods want one claim.
     pub fn claim_advice(&self, workload: WorkloadRef<'_>, pods: i64) -> String {
         if pods == 1 {
-            return self.stop_first_advice(workload, ": one volume has one writer");
+            // With the old pod gone, the new one would still wait for the node of the other.
+            let beside = |other: WorkloadRef<'_>| {
+                format!(
+                    "{} mounts it, too, so that `Recreate` would not free it: give each a claim of its own, or keep both on one node by a required `podAffinity`",
+                    other.title()
+                )
+            };
+            let other = self
+                .other_users(workload)
+                .find(|other| other.is_long_running() && self.replicas_of(*other).lowest != Some(0));
+            return other.map_or_else(|| self.stop_first_advice(workload, ": one volume has one writer"), beside);
         }
         // The API server refuses other access modes for a claim that exists.
         let shared = "copy the files to a new claim with ReadWriteMany, of a storage class for shared files";
         if workload.is_stateful() {
             format!("{shared}, or to one per pod by `volumeClaimTemplates`")
-        } else if self.shares_claims(workload) {
+        } else if self.other_users(workload).next().is_some() {
             format!("{shared}, as others mount the old one, too")
         } else {
             format!("{shared}, or into a StatefulSet with a claim per pod")
         }
     }
 
-    /// Whether another workload mounts a claim of this one.
-    fn shares_claims(&self, workload: WorkloadRef<'_>) -> bool {
-        let mut claims = self.relations.claims.targets_of(workload.id).iter();
-        claims.any(|&claim| self.relations.claims.sources_of(claim).iter().any(|&user| user != workload.id))
+    /// The other workloads that mount a claim which this one holds for its node. One of the same name is a variant of it.
+    fn other_users<'c>(&'c self, workload: WorkloadRef<'c>) -> impl Iterator<Item = WorkloadRef<'c>> {
+        let users = self.held_claims(workload).flat_map(|held| self.relations.claims.sources_of(held.claim.id));
+        users.filter_map(|&id| self.workload(id)).filter(move |user| user.object.name() != workload.object.name())
     }
 
     /// How an update that stops all pods first would leave some, if that may be.

@@ -1,5 +1,7 @@
 //! What a chart can add when its user asks for it: fields and objects behind a condition, with the key that decides.
 
+use std::cell::LazyCell;
+
 use super::keys::{self, At};
 use super::place::{Chart, action_place};
 use super::scope::Templates;
@@ -23,16 +25,27 @@ const MISSED: &[&str] = &[
 /// What the templates of a chart can add.
 pub(super) fn offers(chart: &Chart<'_>, templates: &Templates<'_>) -> Vec<Offer> {
     let files: Vec<keys::File<'_>> = chart.values.iter().map(keys::File::from).collect();
+    let amounts = LazyCell::new(|| conditional(templates, &["maxUnavailable", "minAvailable"]));
+    // A budget without an amount allows no eviction.
+    let amount_to_give = |template: usize, below: &[String], switch: usize| {
+        let own = || amounts.iter().filter(|amount| amount.template == template);
+        let key = |amount: &Conditional<'_>| keys::find_whole(below, &amount.path, &files);
+        let most = own().find(|amount| amount.adds == "maxUnavailable")?;
+        own().all(|amount| amount.condition != switch && key(amount).1.is_none()).then(|| key(most).0)
+    };
     let offer = |Conditional { adds, template, at, condition, path }: Conditional<'_>| {
         let file = chart.templates.get(template)?;
         let (name, set) = keys::find_whole(&file.below, &path, &files);
         let place = set.or_else(|| action_place(chart, templates, template, condition))?;
         let how = if set.is_some() { "adds it" } else { "in the values adds it" };
+        let amount =
+            (adds == "PodDisruptionBudget").then(|| amount_to_give(template, &file.below, condition)).flatten();
+        let with = amount.map_or_else(String::new, |amount| format!(", together with `{amount}: 1`"));
         Some(Offer {
             adds: adds.to_owned(),
             template: Span::new(file.source?, to_u32(at), to_u32(at)),
             place,
-            message: format!("`{name}` {how}"),
+            message: format!("`{name}` {how}{with}"),
         })
     };
     conditional(templates, MISSED).into_iter().filter_map(offer).collect()
@@ -110,22 +123,34 @@ mod tests {
     use super::*;
     use crate::source::SourceId;
 
-    #[test]
-    fn a_condition_names_the_key_that_adds_a_field() {
-        let text = "{{ if .Values.pdb.enabled }}\nkind: PodDisruptionBudget\n{{ else }}\nlifecycle:\n{{ end }}\n\
-                    {{ with .Values.hooks }}\n  lifecycle: {{ toYaml . }}\n{{ end }}";
-        let values = ValuesFile { source: SourceId(1), text: "pdb:\n  enabled: false\n", below: vec![], set: vec![] };
+    fn offered(text: &str, values: &str) -> Vec<Offer> {
+        let values = ValuesFile { source: SourceId(1), text: values, below: vec![], set: vec![] };
         let chart = Chart {
             templates: vec![TemplateFile { source: Some(SourceId(0)), path: String::new(), text, below: vec![] }],
             values: vec![values],
             ..Chart::default()
         };
-        let offers = offers(&chart, &Templates::new(vec![(text, pieces(text).unwrap())]));
+        offers(&chart, &Templates::new(vec![(text, pieces(text).unwrap())]))
+    }
+
+    #[test]
+    fn a_condition_names_the_key_that_adds_a_field() {
+        let text = "{{ if .Values.pdb.enabled }}\nkind: PodDisruptionBudget\n{{ else }}\nlifecycle:\n{{ end }}\n\
+                    {{ with .Values.hooks }}\n  lifecycle: {{ toYaml . }}\n{{ end }}";
+        let offers = offered(text, "pdb:\n  enabled: false\n");
         let said: Vec<_> = offers.iter().map(|offer| (offer.adds.as_str(), offer.message.as_str())).collect();
         assert_eq!(
             said,
             [("PodDisruptionBudget", "`pdb.enabled` adds it"), ("lifecycle", "`hooks` in the values adds it")]
         );
         assert_eq!((offers[0].place.source, offers[1].place.source), (SourceId(1), SourceId(0)));
+    }
+
+    #[test]
+    fn a_budget_needs_its_amount_too() {
+        let text = "{{ if .Values.pdb.made }}\nkind: PodDisruptionBudget\nspec:\n\
+                    {{ with .Values.pdb.away }}\n  maxUnavailable: {{ . }}\n{{ end }}\n{{ end }}";
+        assert_eq!(offered(text, "pdb: {made: false}\n")[0].message, "`pdb.made` adds it, together with `pdb.away: 1`");
+        assert_eq!(offered(text, "pdb: {made: false, away: 1}\n")[0].message, "`pdb.made` adds it");
     }
 }

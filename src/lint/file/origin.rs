@@ -41,6 +41,12 @@ pub(super) fn forbids_changes(text: &str) -> bool {
         && ["do not edit", "do not modify", "do not update"].iter().any(|words| said.contains(words))
 }
 
+/// Whether a file has definitions that controller-gen wrote: what stands beside them was put there by a build, mostly that of
+/// another project's release.
+pub(super) fn is_bundle(text: &str) -> bool {
+    memchr::memmem::find(text.as_bytes(), b"\n    controller-gen.kubebuilder.io/version:").is_some()
+}
+
 /// The comments above the first field of a file, in small letters and in one line.
 fn heading(text: &str) -> String {
     let above = text.lines().take_while(|line| line.is_empty() || line.starts_with('#') || line.starts_with("---"));

@@ -111,7 +111,7 @@ const ONE: &[&str] = &[
 ];
 
 /// Words of whoever wants requests for pods that are not Ready.
-const UNREADY: &[&str] = &["even ", "before ", "until ", "bootstrap", "deadlock"];
+const UNREADY: &[&str] = &["even ", "before ", "until ", "keep ", "bootstrap", "deadlock"];
 
 /// Words of whoever knows that nothing answers at a port.
 const CLOSED: &[&str] = &["is not open", "is closed", "closed port", "no such port", "port does not exist"];

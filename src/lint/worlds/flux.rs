@@ -4,8 +4,6 @@ use foldhash::HashMap;
 
 use crate::compose::kustomize::{Built, FINDS_NO, Kustomize};
 use crate::compose::value::Node;
-use crate::finding::{Finding, Severity};
-use crate::model::{DROPPED, Object, group_of, is_custom};
 
 /// Says where to write patches for objects that Flux applies by itself: those of a folder that a Flux `Kustomization` names
 /// which is built here.
@@ -30,24 +28,6 @@ pub(super) fn send_patches(built: &mut Built<'_>, kustomize: &Kustomize<'_>, fol
         problem.help = Some(format!("{help}; where others use that one's file, too, patch it in here"));
         problem.related = Some((*place, "Flux applies the object by this one, after the build".to_owned()));
     }
-}
-
-/// Says of a field that the API does not know what Flux does about it. It reads objects of Kubernetes' own kinds by their
-/// types first, which loses the field, and applies all others on the server, which refuses it.
-/// Source: `fluxcd/pkg/ssa/normalize`, `UnstructuredList`.
-pub(in crate::lint) fn tell(finding: &mut Finding, object: Option<&Object>) {
-    let Some((what, then)) = finding.message.split_once(DROPPED) else { return };
-    let is_refused = object.is_none_or(|object| is_custom(group_of(&object.api_version.value)));
-    finding.message = if is_refused {
-        format!("{what}Flux refuses it, and with it all that its Kustomization applies")
-    } else {
-        // Nothing is lost with what is only to be removed, and no request with what a pod may not do.
-        let is_lost =
-            !finding.help.as_deref().unwrap_or("").starts_with("remove") && !what.starts_with("`securityContext`");
-        let most = if is_lost { Severity::Warning } else { Severity::Info };
-        finding.severity = Some(finding.severity.map_or(most, |severity| severity.min(most)));
-        format!("{what}Flux drops it without a word{then}")
-    };
 }
 
 const FLUX: &str = "kustomize.toolkit.fluxcd.io/";

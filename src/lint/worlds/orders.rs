@@ -212,7 +212,7 @@ impl Applier {
         Self { order: file.id, target, keeps, sync: delivery(set).and_then(|delivery| delivery.sync.clone()) }
     }
 
-    /// Those that some files order, and those of sets; none where all apply in the usual way.
+    /// Those that some files order, and those of sets.
     pub(in crate::lint) fn all<'f>(
         files: impl Iterator<Item = &'f File>,
         recipes: &Recipes,
@@ -234,9 +234,13 @@ impl Applier {
                 Some(Self { order: file.id, target, keeps: delivery.keeps.clone(), sync: delivery.sync.clone() })
             })
         };
-        let all: Vec<Self> = files.flat_map(of_file).chain(of_sets).collect();
+        files.flat_map(of_file).chain(of_sets).collect()
+    }
+
+    /// All of them; none where all apply in the usual way, so that nobody has to ask about each workload.
+    pub(in crate::lint) fn unless_usual(all: &[Self]) -> &[Self] {
         let is_special = |sync: &ArgoSync| sync.is_on_server || !sync.ignores.is_empty();
-        if all.iter().filter_map(|applier| applier.sync.as_ref()).any(is_special) { all } else { Vec::new() }
+        if all.iter().filter_map(|applier| applier.sync.as_ref()).any(is_special) { all } else { &[] }
     }
 
     /// Whether it certainly applies a folder.

@@ -1,8 +1,18 @@
 //! What folders, files and projects are called that are no production.
 
 /// Folders whose files are read by tests.
-pub(super) const OF_TESTS: &[&str] =
-    &["test", "tests", "testing", "__fixtures__", "__tests__", "conformance", "invalid", "fake", "fakes"];
+pub(super) const OF_TESTS: &[&str] = &[
+    "test",
+    "tests",
+    "testing",
+    "__fixtures__",
+    "__snapshots__",
+    "__tests__",
+    "conformance",
+    "invalid",
+    "fake",
+    "fakes",
+];
 
 /// What stands before `-tests` in the name of such a folder. `lab-tests` may be an application.
 pub(super) const TESTED: &[&str] = &[
