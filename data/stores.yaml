@@ -18,6 +18,7 @@
 # waits       whether a second one runs on for half a minute or more while it waits for the lock of the first. Those that end at
 #             once may never be seen running.
 # expendable  whether many run it without a volume, and get along with the loss
+# partner     a server whose data have to last as long as its own, where a variable with this end names one
 # source      what happens to the second one, or why there must not be any
 
 - name: PostgreSQL
@@ -149,6 +150,7 @@
   images: [kafka, cp-kafka]
   servers: [kafka-server-start, kafka-server-start.sh, run]
   folders: [/var/lib/kafka, /bitnami/kafka]
+  partner: {name: ZooKeeper, variable: ZOOKEEPER_CONNECT}
   source: https://github.com/getsentry/self-hosted/issues/1655
 
 - name: Prometheus
@@ -221,7 +223,7 @@
   source: https://github.com/minio/minio/issues/20039
 
 - name: ZooKeeper
-  images: [zookeeper, kubernetes-zookeeper]
+  images: [zookeeper, kubernetes-zookeeper, cp-zookeeper]
   servers: [zkServer.sh, start-zookeeper]
   folders: [/data, /var/lib/zookeeper, /bitnami/zookeeper]
   expendable: true

@@ -7,6 +7,7 @@ mod given;
 mod kept;
 mod layout;
 pub(super) mod lines;
+mod outside;
 mod packed;
 mod run;
 mod texts;

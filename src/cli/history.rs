@@ -224,7 +224,7 @@ impl<'t> Past<'t> {
             let all = appliers.filter_map(|folder| within(self.top, &folder)).filter(|folder| !folder.is_empty());
             (*file, all.chain(within(self.top, own)).collect::<BTreeSet<String>>())
         };
-        let files = files.iter().filter(|(file, _)| !question.delivered.contains(file));
+        let files = files.iter().filter(|(file, _)| !question.steady.contains(file));
         let mut open: BTreeMap<&str, (BTreeSet<String>, BTreeSet<Date>)> =
             files.map(places).map(|(file, places)| (file, (places, BTreeSet::new()))).collect();
         let paths: BTreeSet<String> = open.values().flat_map(|(places, _)| places).cloned().collect();

@@ -35,7 +35,7 @@ impl Cluster<'_> {
 
     /// A preStop delay for a container that has no hook, and the grace period that it needs.
     pub fn add_delay(&self, container: ContainerRef<'_>, delay: i64) -> Option<Repair> {
-        if self.has_hook(container) {
+        if self.has_hook(container) || self.may_be_deposed(container) {
             return None;
         }
         // Where all old pods have to be gone first, each update takes so much longer.

@@ -56,9 +56,13 @@ const WORDS: &[&str] = &[
     "retry_join",
     "server.2=",
     "ZOO_SERVERS",
+    // For programs of which one may run.
+    "sqlite",
+    "jdbc:h2:",
+    "LEADER_ELECT",
 ];
 
-/// Whether a ConfigMap's text may tell a program how to stop, how long to take, or who votes with it. All others need
+/// Whether a ConfigMap's text may tell a program how to stop, how long to take, who votes with it, or that it is alone. All others need
 /// not be read.
 pub fn tells_stop_time(text: &str) -> bool {
     static FINDERS: LazyLock<Vec<Finder<'_>>> = LazyLock::new(|| WORDS.iter().map(Finder::new).collect());

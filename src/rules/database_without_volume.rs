@@ -32,6 +32,10 @@ fn without(cluster: &Cluster, store: Store<'_>, place: Option<Span>) -> Finding 
         }
         _ => format!("keep them on a claim: {by_stateful_set}"),
     };
+    let help = match store.partner() {
+        Some(partner) => format!("see to it that its {partner} keeps its own, or it will not start again; {help}"),
+        None => help,
+    };
     let (system, name) = (store.system, store.container.name());
     let message = format!(
         "the data of {system} in container `{name}` are gone with its pod: each update and each drain deletes them"

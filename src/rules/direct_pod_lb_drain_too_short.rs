@@ -25,7 +25,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         let mut finding = Finding::at(
             container.hook_place().unwrap_or_else(|| container.title()),
             format!(
-                "container `{}` {does}, but the load balancer of {} `{}` sends requests straight to it for at least {least} s",
+                "container `{}` {does}, but the load balancer of {} `{}` may send requests straight to it for {least} s or longer",
                 container.name(),
                 target.object.kind.value,
                 target.object.name()

@@ -1,6 +1,4 @@
-use std::time::Duration;
-
-use crate::cluster::{Cluster, ContainerRef};
+use crate::cluster::Cluster;
 use crate::finding::{Finding, Severity};
 use crate::model::WorkloadKind;
 use crate::repair::Repair;
@@ -22,16 +20,25 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         };
         let finding = Finding::at(span, format!("a grace period of {written} {harm}"))
             .label("no graceful stop")
-            .help("remove the line (30 s is the default), or write `terminationGracePeriodSeconds: 30` or more")
-            .repair(cluster.template_of(workload).and_then(|template| {
-                let spec = template.spec.block.as_ref()?.span;
-                let repair = Repair::safe("remove `terminationGracePeriodSeconds`");
-                // A StatefulSet waits for the old pod before it makes the new one, and an agent for its update.
-                let waited_for = workload.kind != WorkloadKind::Deployment;
-                let short = cluster.containers(workload).any(|container| needs_more(cluster, container));
-                Some(repair.risky_if(waited_for || short).remove(spec, &["terminationGracePeriodSeconds"]))
-            }))
             .about(workload.subject());
+        let needed = cluster.containers(workload).filter_map(|container| cluster.grace_beyond_default(container)).max();
+        let finding = match needed {
+            Some(needed) => finding
+                .help(format!(
+                    "write `terminationGracePeriodSeconds: {needed}` or more: the default is too short for its hook"
+                ))
+                .repair(cluster.raise_grace(workload, needed.unsigned_abs()).map(|repair| repair.risky_if(true))),
+            None => finding
+                .help("remove the line (30 s is the default), or write `terminationGracePeriodSeconds: 30` or more")
+                .repair(cluster.template_of(workload).and_then(|template| {
+                    let spec = template.spec.block.as_ref()?.span;
+                    let repair = Repair::safe("remove `terminationGracePeriodSeconds`");
+                    // A StatefulSet waits for the old pod before it makes the new one, and an agent for its update.
+                    let waited_for = workload.kind != WorkloadKind::Deployment;
+                    let short = cluster.containers(workload).any(|container| cluster.is_ingress_controller(container));
+                    Some(repair.risky_if(waited_for || short).remove(spec, &["terminationGracePeriodSeconds"]))
+                })),
+        };
         // 0 may be meant for what nobody calls, or only the API server, and for a tool of one pod. A StatefulSet's next pod may
         // start beside the one that is not yet gone.
         let is_tool = cluster.replicas_of(workload).lowest == Some(1) && cluster.reliance_on(workload).is_none();
@@ -44,11 +51,4 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
             true => finding,
         });
     }
-}
-
-/// Whether the default of 30 s would be too short for a container.
-fn needs_more(cluster: &Cluster, container: ContainerRef<'_>) -> bool {
-    let enough = Duration::from_secs(25);
-    cluster.is_ingress_controller(container)
-        || cluster.hook_of(container).is_some_and(|hook| hook.duration.lower > enough)
 }

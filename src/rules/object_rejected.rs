@@ -192,7 +192,11 @@ fn finding(workload: WorkloadRef<'_>, rejection: &Rejection<'_>) -> Finding {
         .help(format!("request no more than `{}`, or raise the limit", limit.value)),
         Rejection::RestartPolicy(policy, due) => {
             Finding::at(policy.place(), format!("{refused}: its pods may not have `restartPolicy: {}`", policy.value))
-                .label("for other kinds")
+                .label(if due.eq_ignore_ascii_case(&policy.value) {
+                    "not as the API spells it"
+                } else {
+                    "for other kinds"
+                })
                 .help(format!("write `{due}`"))
         }
         Rejection::NoRestartPolicy(place) => {

@@ -34,7 +34,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
                 spot.notice
             )))
             .about(container.subject());
-            finding.timeline = cluster.timeline(*container);
+            finding.timeline = cluster.timeline_until(*container, spot.notice);
             out.push(finding);
         }
         if late.is_empty() {

@@ -13,6 +13,10 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
                 (help.to_owned(), "whenUnsatisfiable", "ScheduleAnyway")
             };
             let mut repair = Some(Repair::risky(help.as_str()).set(constraint.place.span, &[field], value));
+            // With fewer nodes than that the emptiest one counts as empty, too.
+            if !constraint.min_domains.is_absent() && constraint.min_domains.known() != Some(&1) {
+                (help, repair) = (format!("remove `minDomains`, and {help}"), None);
+            }
             // Pods that may move come together on the nodes that are left, and the next drain takes them at once.
             if cluster.certainly_without_budget(workload) {
                 let (guard, budget) = cluster.guard(workload);

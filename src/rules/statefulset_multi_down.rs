@@ -26,6 +26,10 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         }
         let severity = match (several.quorum.is_some(), several.heeded) {
             (true, true) => Severity::Error,
+            // As bad as for any other kind.
+            (false, true) if several.down >= several.pods => {
+                cluster.gap_severity(workload, several.pods).map_or(Severity::Warning, |it| it.max(Severity::Warning))
+            }
             (true, false) | (false, true) => Severity::Warning,
             (false, false) => Severity::Info,
         };

@@ -569,6 +569,23 @@ fn no_fix_breaks_values_that_nothing_names() {
 }
 
 #[test]
+fn no_fix_breaks_values_outside_of_the_chart() {
+    let Some((project, write)) = begin_chart("charts/web") else { return };
+    let hooked = "spec:\n      containers:\n      - name: web\n        image: example/web:1\n        \
+                  ports: [{containerPort: 80}]\n        {{- with .Values.lifecycle }}\n        \
+                  lifecycle: {{- toYaml . | nindent 10 }}\n        {{- end }}";
+    let plain = "spec: {containers: [{name: web, image: example/web:1, ports: [{containerPort: 80}]}]}";
+    write("charts/web/templates/web.yaml", &WEB.replace(plain, hooked));
+    write("charts/web/values.yaml", "lifecycle: {}\n");
+    let hook = "lifecycle: {preStop: {exec: {command: [sleep, \"15\"]}}}\n";
+    std::fs::create_dir_all(project.path().join("envs/prod")).unwrap();
+    write("envs/prod/values.yaml", &format!("{hook}ingress: {{}}\nmetrics: {{}}\n"));
+    assert!(diff(project.path(), "missing-prestop-delay").contains("seconds: 10"), "these are for another chart");
+    write("envs/prod/values.yaml", hook);
+    assert_eq!(diff(project.path(), "missing-prestop-delay"), "", "production would have two handlers");
+}
+
+#[test]
 fn no_fix_changes_the_strategy_of_a_release_that_does_not_ask_for_it() {
     let Some((project, write)) = begin_chart("charts/web") else { return };
     let values = "replicas: {{ .Values.replicas }}\n  strategy: {type: {{ .Values.strategy }}}";

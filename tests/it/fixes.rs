@@ -292,6 +292,10 @@ fn what_is_meant_or_of_others_is_not_fixed() {
                    selector: {app: vault}\n  ports: [{port: 8200}]\n";
     let definition = "apiVersion: apiextensions.k8s.io/v1\nkind: CustomResourceDefinition\nmetadata:\n  annotations:\n    \
                       controller-gen.kubebuilder.io/version: v0.18.0\n  name: meshes.shop.net\n---\n";
+    let with_failover = workload("StatefulSet", "  replicas: 3\n", "").replace(
+        "'shop.net/web:1'}",
+        "'valkey/valkey:8', ports: [{containerPort: 80}]}, {name: lead, image: 'shop.net/lead:1'}",
+    );
     let with_port =
         workload("Deployment", "", "").replace("web:1'", "web:1', ports: [{name: http, containerPort: 80}]");
     for (rule, path, text) in [
@@ -312,6 +316,7 @@ fn what_is_meant_or_of_others_is_not_fixed() {
             workload("Deployment", "", "") + service + &at_night.replace(": 0", ": 1"),
         ),
         ("service-target-port-unresolved", "web.yaml", with_port + &service.replace("80", "80, targetPort: proxy")),
+        ("missing-prestop-delay", "web.yaml", with_failover + service),
         ("wrong-type", "mesh/upstream/web.yaml", workload("Deployment", "  replicas: \"2\"\n", "")),
     ] {
         let report = lint(&[(path.to_owned(), text)], &Config { select: vec![rule.to_owned()], ..Config::default() });

@@ -15,6 +15,7 @@ use self::tasks::Task;
 use super::cache::{Cache, Ingredients};
 use super::given::Given;
 use super::kept;
+use super::outside::Outside;
 use super::run::Run;
 use super::{Plan, Planned, Texts};
 use crate::cli::helm::{Helm, Refusal};
@@ -48,8 +49,11 @@ impl Plan {
     fn with_witnesses(&self) -> Self {
         let mut plan = self.clone();
         let is_named = |file: &PathBuf| self.runs.iter().any(|run| run.given.files.contains(file));
+        let outside = Outside::among(&self.ids.keys(), &self.texts);
         for planned in self.runs.iter().filter(|planned| planned.given.all_files().next().is_none()) {
-            let files = planned.layout.environments().into_iter().filter(|file| !is_named(file));
+            let files =
+                planned.layout.environments().into_iter().chain(outside.of(&planned.layout.folder, &self.texts));
+            let files = files.filter(|file| !is_named(file));
             plan.runs.extend(files.map(|file| Planned { given: Given::file(&file), ..planned.clone() }));
         }
         plan

@@ -109,6 +109,15 @@ impl Cluster<'_> {
         Some(Timeline { container: container.name().to_owned(), grace_period: grace, events })
     }
 
+    /// The same on a node that is gone after some seconds, while the hook still runs.
+    pub fn timeline_until(&self, container: ContainerRef<'_>, end: i64) -> Option<Timeline> {
+        let mut timeline = self.timeline(container)?;
+        let from = seconds(Duration::from_secs(end.unsigned_abs()));
+        timeline.events.retain(|event| event.from < from && !matches!(event.phase, Phase::StopSignal | Phase::Kill));
+        timeline.events.push(Event { phase: Phase::Kill, from, to: None, note: String::new() });
+        Some(Timeline { grace_period: end, ..timeline })
+    }
+
     /// The longest time by which a container may delay the stop signal, 0 without a hook; `None` when that is not known,
     /// the container waits by itself, or its hook has no effect (which is a matter of its own).
     pub fn longest_delay(&self, container: ContainerRef<'_>) -> Option<Duration> {
@@ -196,11 +205,8 @@ impl Cluster<'_> {
 
     /// Whether a variable from a ConfigMap tells a container's program to stay on.
     fn is_told_by_config_map(&self, container: ContainerRef<'_>, least: Duration) -> bool {
-        let is_known = |name: &str| delay_of_variable(name).is_some();
-        let variables = if container.config_env.is_empty() { Vec::new() } else { self.written_variables(container) };
-        variables
-            .iter()
-            .any(|it| it.elsewhere && is_known(it.name) && it.text.is_some_and(|time| lasts(time, "s", least)))
+        let mut variables = self.mapped_variables(container).into_iter();
+        variables.any(|(_, name, time)| delay_of_variable(name).is_some() && lasts(time, "s", least))
     }
 
     fn ends_in_hook(&self, container: ContainerRef<'_>) -> bool {

@@ -3,7 +3,7 @@
 use super::surge::{HOSTNAME, looks_at_own_namespace};
 use crate::cluster::relations::select::{Match, matches, meets};
 use crate::cluster::{Cluster, Floor, WorkloadRef};
-use crate::model::{Expression, Labels, PodTemplate, Selector, SpreadConstraint, Term, typing_mistakes};
+use crate::model::{Expression, Labels, PodTemplate, Selector, SpreadConstraint, Term, Toleration, typing_mistakes};
 use crate::source::Span;
 
 /// Spreading that does not count the pods that it should spread.
@@ -86,8 +86,11 @@ impl Cluster<'_> {
         let replicas = self.replicas_of(workload);
         let several = replicas.lowest.is_some_and(|pods| pods >= 2)
             || replicas.lowest.is_some() && matches!(replicas.floor, Floor::Autoscaler(_));
-        let template = self.template_of(workload).filter(|_| several);
-        template.into_iter().flat_map(|template| {
+        // Pods that keep apart would find no other node without the constraint either.
+        let may_move = |template: &&PodTemplate| {
+            several && self.keeps_apart(workload).is_none() && !template.spec.tolerations.iter().any(is_for_cordon)
+        };
+        self.template_of(workload).filter(may_move).into_iter().flat_map(|template| {
             template.spec.spread.iter().filter(|constraint| {
                 constraint.topology_key.known().is_some_and(|key| key == HOSTNAME)
                     && constraint.when_unsatisfiable.known().is_some_and(|when| when == "DoNotSchedule")
@@ -138,6 +141,14 @@ impl Cluster<'_> {
 fn ignores_taints(constraint: &SpreadConstraint) -> bool {
     let policy = &constraint.node_taints_policy;
     policy.is_absent() || policy.known().is_some_and(|policy| policy == "Ignore")
+}
+
+/// Whether a toleration lets a pod onto a cordoned node.
+/// Source: kubernetes `pkg/scheduler/framework/plugins/nodeunschedulable`.
+fn is_for_cordon(toleration: &Toleration) -> bool {
+    let is_for_any = toleration.key.is_empty() && toleration.any_value;
+    (is_for_any || toleration.key == "node.kubernetes.io/unschedulable")
+        && matches!(toleration.effect.as_str(), "" | "NoSchedule")
 }
 
 /// The first label, or else expression, that keeps a selector from matching.

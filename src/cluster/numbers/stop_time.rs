@@ -86,6 +86,13 @@ impl Cluster<'_> {
         delay.saturating_add(own.max(self.thresholds.recommended_drain))
     }
 
+    /// The grace period that a container needs whose hook leaves it too little of the default.
+    pub fn grace_beyond_default(&self, container: ContainerRef<'_>) -> Option<i64> {
+        const LONG: std::ops::Range<u64> = 26..24 * 3600;
+        let takes = self.hook_of(container)?.duration.lower;
+        LONG.contains(&takes.as_secs()).then(|| self.grace_after(container, whole_seconds(takes)))
+    }
+
     fn margin(&self, stop: &StopTime<'_>) -> i64 {
         if stop.serves_on { self.thresholds.recommended_drain } else { MARGIN }
     }

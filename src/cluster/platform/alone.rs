@@ -35,6 +35,9 @@ const SOLE: &[(&str, &[&str], &str)] = &[
 /// How the addresses of databases begin that run in the program itself.
 const EMBEDDED: &[&str] = &["sqlite:", "sqlite+", "sqlite3:", "jdbc:sqlite", "jdbc:h2:", "jdbc:hsqldb:", "jdbc:derby:"];
 
+/// What is said of one.
+const OWN_DATABASE: &str = "a database that runs in the program is for one pod";
+
 /// How flags and variables end, as letters alone, that name the folder of a server's data.
 const OF_DATA: &[&str] = &["datadir", "datadirectory", "datapath", "dbpath", "databasepath", "persistdirectory"];
 
@@ -72,7 +75,12 @@ impl Cluster<'_> {
             })
         });
         let set = |variable: &EnvVar| Some((elects(&variable.name, variable.value.as_deref()?)?, variable.place));
+        let mapped = || {
+            let mut variables = self.containers(workload).flat_map(|container| self.mapped_variables(container));
+            variables.find_map(|(place, name, value)| Some((elects(name, value)?, place)))
+        };
         told.or_else(|| self.containers(workload).flat_map(|container| &container.container.env).find_map(set))
+            .or_else(mapped)
     }
 
     /// Where something is written that a second pod might do again, or want for itself, and what is so there.
@@ -118,7 +126,11 @@ impl Cluster<'_> {
 
     /// Where something says that a pod keeps what it knows to itself, so that a second one would answer otherwise.
     pub(in crate::cluster) fn sign_of_state(&self, workload: WorkloadRef<'_>) -> Option<(Span, &'static str)> {
-        self.containers(workload).find_map(state_in)
+        let mapped = || {
+            let mut variables = self.containers(workload).flat_map(|container| self.mapped_variables(container));
+            variables.find(|(.., value)| is_embedded(value)).map(|(place, ..)| (place, OWN_DATABASE))
+        };
+        self.containers(workload).find_map(state_in).or_else(mapped)
     }
 }
 
@@ -188,7 +200,6 @@ fn is_called_database(image: &str) -> bool {
 }
 
 fn state_in(container: ContainerRef<'_>) -> Option<(Span, &'static str)> {
-    const OWN_DATABASE: &str = "a database that runs in the program is for one pod";
     const OWN_DATA: &str = "it may keep data of its own";
     let own = container.container;
     let words = || own.words().flatten().flat_map(str::split_whitespace);

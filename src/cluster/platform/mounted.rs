@@ -4,7 +4,7 @@ use std::collections::HashMap;
 
 use crate::cluster::{Cluster, ContainerRef, Distance};
 use crate::hook::File;
-use crate::model::{Body, ConfigMap, EnvSource, Spanned};
+use crate::model::{Body, ConfigMap, EnvSource, EnvVar, Spanned};
 use crate::source::Span;
 
 /// A file from a ConfigMap.
@@ -104,6 +104,19 @@ impl Cluster<'_> {
             }
         }));
         all
+    }
+
+    /// Those of them that ConfigMaps give it, each with its place, its name and its value.
+    pub(in crate::cluster) fn mapped_variables<'c>(
+        &'c self,
+        container: ContainerRef<'c>,
+    ) -> Vec<(Span, &'c str, &'c str)> {
+        let is_mapped = |entry: &EnvVar| matches!(entry.source.as_deref(), Some(EnvSource::ConfigMap { .. }));
+        if container.config_env.is_empty() && !container.env.iter().any(is_mapped) {
+            return Vec::new();
+        }
+        let mapped = self.written_variables(container).into_iter().filter(|variable| variable.elsewhere);
+        mapped.filter_map(|variable| Some((variable.place, variable.name, variable.text?))).collect()
     }
 
     /// The variables of a container by their names; `None` for those that only the cluster knows.

@@ -284,12 +284,13 @@ fn reference_rejections(workload: WorkloadRef<'_>) -> impl Iterator<Item = Rejec
 /// Pods that serve are always restarted, those that end never are once they have.
 fn restart_rejection(workload: WorkloadRef<'_>) -> Option<Rejection<'_>> {
     let policy = workload.body.template.as_ref()?.spec.restart_policy.set()?;
-    let due = match policy.value.as_str() {
+    let meant = ["Always", "Never", "OnFailure"].into_iter().find(|known| known.eq_ignore_ascii_case(&policy.value))?;
+    let due = match meant {
         "Always" if works(workload) => "Never",
         "Never" | "OnFailure" if selects_pods(workload.kind) => "Always",
-        _ => return None,
+        _ => meant,
     };
-    Some(Rejection::RestartPolicy(policy, due))
+    (due != policy.value).then_some(Rejection::RestartPolicy(policy, due))
 }
 
 fn works(workload: WorkloadRef<'_>) -> bool {

@@ -7,7 +7,7 @@ use serde::Deserialize;
 
 use super::alone::is_in_front;
 use super::data;
-use super::image::Image;
+use super::image::{Image, is_sidecar};
 use crate::cluster::{Cluster, ContainerRef, WorkloadRef};
 use crate::model::{EnvSource, EnvVar, Storage, Volume};
 use crate::source::Span;
@@ -40,8 +40,18 @@ struct System {
     waits: bool,
     #[serde(default)]
     expendable: bool,
+    #[serde(default)]
+    partner: Option<Partner>,
     #[cfg_attr(not(test), expect(dead_code, reason = "for people, and for the test that each row has one"))]
     source: String,
+}
+
+/// Another server without whose data those of a system are of no use.
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+struct Partner {
+    name: String,
+    variable: String,
 }
 
 /// A volume that the official image of a system declares.
@@ -160,6 +170,12 @@ pub struct Missed<'c> {
 }
 
 impl Store<'_> {
+    /// The server that has to keep its data, too: with those of an earlier ZooKeeper, Kafka does not start.
+    pub fn partner(&self) -> Option<&'static str> {
+        let partner = system_of(self.container)?.partner.as_ref()?;
+        self.container.env.iter().any(|entry| entry.name.ends_with(&partner.variable)).then_some(&partner.name)
+    }
+
     /// Whether its data are in a folder of its node, which another node does not have.
     pub fn is_on_node(&self) -> bool {
         matches!(self.data, Data::Shared { volume: Volume { storage: Storage::HostPath(_), .. }, .. })
@@ -181,6 +197,16 @@ impl Cluster<'_> {
             })
         };
         is_store() || workload.claim_templates > 0 && self.services_of(workload).all(|service| self.is_inside(service))
+    }
+
+    /// Whether a container is a server with data beside which another one may hand over the lead when their pod is deleted. If
+    /// only the server waits then, it takes writes that its successor never gets.
+    pub(in crate::cluster) fn may_be_deposed(&self, container: ContainerRef<'_>) -> bool {
+        let workload = container.workload;
+        let may_hand_over = |other: ContainerRef<'_>| other.index != container.index && !is_sidecar(other.container);
+        self.replicas_of(workload).lowest > Some(1)
+            && self.containers(workload).any(may_hand_over)
+            && self.store_of(workload).is_some_and(|store| store.container.index == container.index)
     }
 
     /// Whether the pods of a workload have data, as far as the manifests tell.

@@ -174,10 +174,11 @@ impl Cluster<'_> {
                     && exposure.service.body.internal_traffic_policy.known().is_none_or(|policy| policy != "Local")
             }) && self.sign_of_owner(workload).or_else(|| self.sign_in_front(workload)).is_none()
         };
-        // Nobody can ask an agent without a port for anything.
+        // Nobody can ask an agent without a port for anything, and an exporter is asked again.
         let only_reports = || {
             let is_agent = |it: ContainerRef<'_>| it.ports.is_empty() && it.name().rsplit('-').next() == Some("agent");
             self.services_of(workload).next().is_none() && self.containers(workload).all(is_agent)
+                || workload.object.name().ends_with("-exporter")
         };
         !self.is_on_trial(workload) && !self.can_wait(workload) && !collects() && !only_reports()
     }

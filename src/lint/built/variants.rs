@@ -127,8 +127,12 @@ pub(super) fn heed((first, of_first): (&mut Finding, &Built), (later, of_later):
     let has_way = |finding: &Finding, built: &Built| finding.repair.is_some() || !built.wishes.is_empty();
     let (is_open, is_later_open) = (has_way(first, of_first), has_way(later, of_later));
     let name = |built: &Built| built.roots.first().map(|root| root.name.clone()).filter(|name| !name.is_empty());
-    let counts = (later.severity != Some(Severity::Info) || first.severity == later.severity)
-        && name(of_first) != name(of_later);
+    // A hook that is longer than the grace period is refused, wherever that is.
+    let raises =
+        |finding: &Finding| finding.help.as_deref().is_some_and(|help| help.contains("terminationGracePeriodSeconds"));
+    let counts =
+        (later.severity != Some(Severity::Info) || first.severity == later.severity || raises(later) && !raises(first))
+            && name(of_first) != name(of_later);
     let (Some(help), Some(other)) = (&mut first.help, &later.help) else { return };
     let is_said = help.split(BUT).enumerate().any(|(number, way)| {
         is_one_step(if number == 0 { way } else { way.split_once(": ").map_or(way, |(_, step)| step) }, other)

@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::Group;
 use super::silence::config_of;
-use super::weigh::is_about_us;
+use super::weigh::{COSTS_DATA, is_about_us};
 use crate::config::Date;
 use crate::finding::Severity;
 use crate::lint::File;
@@ -22,8 +22,9 @@ pub struct Question<'q> {
     /// Those of them that are refused as they are written. Whoever applied one would have mended it, so each counts by
     /// itself.
     pub refused: BTreeSet<&'q str>,
-    /// Those that Flux or Argo CD is told to apply. In a project that is in use they run, however seldom they change.
-    pub delivered: BTreeSet<&'q str>,
+    /// Those that run in a project that is in use, however seldom they change: what Flux or Argo CD is told to apply, and
+    /// databases, which are written once.
+    pub steady: BTreeSet<&'q str>,
     /// The folders whose kustomizations apply a file.
     pub appliers: &'q (dyn Fn(SourceId) -> Vec<&'q str> + Sync),
     /// All manifests that were read.
@@ -135,7 +136,7 @@ pub(super) fn settle(
         worlds.is_some_and(|worlds| folders.any(|folder| worlds.is_among_delivered(folder)))
     };
     let question = Question {
-        delivered: asked.iter().filter(|it| is_delivered(it)).map(|it| location(it)).collect(),
+        steady: asked.iter().filter(|it| it.rule.id == COSTS_DATA || is_delivered(it)).map(|it| location(it)).collect(),
         refused: asked.iter().filter(|it| is_refused(it)).map(|it| location(it)).collect(),
         files: asked.iter().map(|diagnostic| (location(diagnostic), diagnostic.finding.span.source)).collect(),
         appliers: &appliers,
@@ -173,7 +174,7 @@ mod tests {
         let question = Question {
             files: BTreeMap::new(),
             refused: BTreeSet::new(),
-            delivered: BTreeSet::new(),
+            steady: BTreeSet::new(),
             appliers: &|_| Vec::new(),
             manifests: Vec::new(),
             ended: day("2023-06-01"),

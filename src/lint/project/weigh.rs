@@ -115,7 +115,7 @@ const BLOCKS_DRAINS: &str = "pdb-blocks-eviction";
 const PRECAUTIONS: &[&str] = &["missing-prestop-delay", "missing-pdb", "single-replica"];
 
 /// The rule about data that are damaged: those of a trial are made again.
-const COSTS_DATA: &str = "shared-data-folder";
+pub(super) const COSTS_DATA: &str = "shared-data-folder";
 
 /// Rules about updates that hang, or damage data. Many get along with that on one node, but nobody in production.
 const ON_ONE_VOLUME: &[&str] = &["rwo-volume-blocks-surge", "shared-data-folder"];

@@ -72,9 +72,11 @@ impl Reader {
         };
         let message = format!("{} has no field `{}`: {harm}{loss}", at.title(), entry.key);
         let quotes = wording::quotes(advice.name().into_iter().flat_map(|name| no_strings(name, entry.value)));
+        let is_small = advice.name().is_some_and(|name| lacks_capital(name, entry.value));
+        let capital = if is_small { ", and its value as the API spells it, with a capital letter" } else { "" };
         // Where it counts, the API server would refuse the object for these values.
-        let repair = advice.repair(entry.key, at.node.text_span()).filter(|_| quotes.is_empty());
-        self.report(kind, entry.key_span, message, format!("{advice}{quotes}"), repair);
+        let repair = advice.repair(entry.key, at.node.text_span()).filter(|_| quotes.is_empty() && !is_small);
+        self.report(kind, entry.key_span, message, format!("{advice}{quotes}{capital}"), repair);
     }
 
     /// Says once what an object has beside its fields that resembles none: mostly settings of a program or a chart.
@@ -132,6 +134,14 @@ fn no_strings<'t>(name: &str, node: Node<'t>) -> Vec<Node<'t>> {
     };
     let is_none = |value: &Node<'_>| matches!(value.value(), Value::Bool(_) | Value::Int(_) | Value::Float(_));
     values.into_iter().filter(is_none).collect()
+}
+
+/// Whether a field takes one of a few words, all of which begin with a capital letter, and a value does not.
+fn lacks_capital(name: &str, node: Node<'_>) -> bool {
+    const CHOICES: &[&str] =
+        &["effect", "operator", "pathType", "protocol", "scheme", "sessionAffinity", "type", "whenUnsatisfiable"];
+    (name.ends_with("Policy") || CHOICES.contains(&name))
+        && matches!(node.value(), Value::Str(text) if text.starts_with(|first: char| first.is_ascii_lowercase()))
 }
 
 /// Says of a field who has the same where it belongs, too, if anybody has.

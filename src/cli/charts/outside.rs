@@ -1,0 +1,67 @@
+//! Files of values that lie outside of their chart, and that only a script or a person gives to Helm.
+
+use std::collections::BTreeSet;
+use std::path::{Path, PathBuf};
+
+use super::Texts;
+use crate::cli::origins::CHART;
+
+/// With how many of them a chart is rendered at most: the nearest ones.
+const MOST: usize = 16;
+
+/// Such files of a project, with their keys.
+pub(super) struct Outside<'p> {
+    files: Vec<(&'p Path, BTreeSet<String>)>,
+    /// What the folders of the project's charts are called.
+    charts: BTreeSet<String>,
+}
+
+impl<'p> Outside<'p> {
+    /// Those among all files of a project that are called as values are: `envs/prod/values.yaml`, `values/prod.yaml`.
+    pub(super) fn among(files: &(impl Iterator<Item = &'p PathBuf> + Clone), texts: &Texts) -> Self {
+        let charts: Vec<&Path> =
+            files.clone().filter(|file| file.ends_with(CHART)).filter_map(|it| it.parent()).collect();
+        let is_one = |file: &&PathBuf| is_called_values(file) && !charts.iter().any(|chart| file.starts_with(chart));
+        let read = |file: &'p PathBuf| Some((file.as_path(), top_keys(&texts.read(file).ok()?)));
+        Self {
+            files: files.clone().filter(is_one).filter_map(read).collect(),
+            charts: charts.into_iter().map(name_of).collect(),
+        }
+    }
+
+    /// Those that may be for a chart: its own values have most of their keys, and they are not called after another one alone.
+    pub(super) fn of(&self, chart: &Path, texts: &Texts) -> Vec<PathBuf> {
+        let Ok(own) = texts.read(&chart.join("values.yaml")) else { return Vec::new() };
+        let (own, name) = (top_keys(&own), name_of(chart));
+        let is_for_it = |(file, keys): &&(&Path, BTreeSet<String>)| {
+            let way: PathBuf = file.components().skip(in_common(file, chart)).collect();
+            let way = way.to_string_lossy();
+            2 * keys.intersection(&own).count() > keys.len()
+                && (way.contains(&name) || !self.charts.iter().any(|other| way.contains(other)))
+        };
+        let mut files: Vec<&Path> = self.files.iter().filter(is_for_it).map(|(file, _)| *file).collect();
+        files.sort_by_key(|file| (std::cmp::Reverse(in_common(file, chart)), *file));
+        files.into_iter().take(MOST).map(Path::to_owned).collect()
+    }
+}
+
+fn is_called_values(file: &Path) -> bool {
+    let is_yaml = file.extension().is_some_and(|ending| ending == "yaml" || ending == "yml");
+    let says_so = |path: &Path| name_of(path).split(['-', '_', '.']).any(|word| word == "values");
+    is_yaml && (says_so(file) || file.parent().is_some_and(says_so))
+}
+
+fn name_of(path: &Path) -> String {
+    path.file_name().unwrap_or_default().to_string_lossy().into_owned()
+}
+
+/// With how many folders two paths begin alike.
+fn in_common(one: &Path, other: &Path) -> usize {
+    one.components().zip(other.components()).take_while(|(one, other)| one == other).count()
+}
+
+/// The keys in the first column of a text.
+fn top_keys(text: &str) -> BTreeSet<String> {
+    let lines = text.lines().filter(|line| line.starts_with(|first: char| first.is_ascii_alphabetic()));
+    lines.filter_map(|line| Some(line.split_once(':')?.0.to_owned())).collect()
+}
