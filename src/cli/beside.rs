@@ -41,11 +41,11 @@ pub(super) fn repositories(files: Vec<PathBuf>) -> Repositories {
         *known.or_insert_with(|| programs::handles_stop(Path::new(folder), interpreter))
     };
     let (played_in, stopper_in) = (once_a_folder(called::played_in), once_a_folder(called::stopper_in));
-    let set_in = once_a_folder(called::set_in);
+    let commands_in = once_a_folder(called::commands_in);
     let repositories = repositories
         .with_players(move |manifest| called::player_of(Path::new(manifest), &played_in))
         .with_stoppers(move |manifest| called::stopper_of(Path::new(manifest), &stopper_in))
-        .with_setters(move |manifest| called::setter_of(Path::new(manifest), &set_in));
+        .with_commands(move |manifest| called::commands_above(Path::new(manifest), &commands_in));
     let repositories = repositories.with_appliers(|manifest| called::is_applied(Path::new(manifest)));
     repositories.with_fillers(|manifest| programs::filler_of(Path::new(manifest))).with_listeners(listens)
 }

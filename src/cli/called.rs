@@ -1,5 +1,5 @@
-//! What the documents, scripts and pipelines of a project say: which kustomizations to build, which manifests Podman runs or
-//! `kubectl set` changes, and whether workloads are scaled to no pod.
+//! What the documents, scripts and pipelines of a project say: which kustomizations to build, which manifests Podman runs,
+//! what else is done to them, and whether workloads are scaled to no pod.
 //!
 //! Nobody looks for that unless a finding depends on it.
 
@@ -10,7 +10,7 @@ use std::sync::Arc;
 
 use super::beside::read;
 use super::paths::{context_of, slashes};
-use crate::cluster::is_script;
+use crate::cluster::{Command, is_script};
 use crate::lint::Call;
 
 /// Where a folder has documents, scripts and pipelines.
@@ -23,8 +23,10 @@ const DEEP: &[&str] = &["docs", "doc", "scripts", "hack"];
 /// How far down.
 const DEPTH: usize = 3;
 
-/// How the names of such files end.
-const ENDINGS: &[&str] = &[".md", ".adoc", ".rst", ".txt", ".mk", ".ps1", ".py", ".groovy"];
+/// How the names of documents end.
+const DOCUMENTS: &[&str] = &["md", "adoc", "rst", "txt"];
+/// How those of scripts do that are not for a shell.
+const ENDINGS: &[&str] = &[".mk", ".ps1", ".py", ".groovy"];
 /// How they begin otherwise.
 const BEGINNINGS: &[&str] = &[
     "Makefile",
@@ -46,7 +48,10 @@ const BEGINNINGS: &[&str] = &[
 /// Programs that build or apply manifests.
 const BUILDERS: &[&str] = &["kustomize", "kubectl", "oc", "helm", "skaffold"];
 
-/// What they are told to do.
+/// Programs that change manifests.
+const EDITORS: &[&str] = &["sed", "yq"];
+
+/// What builders are told to do.
 const VERBS: &[&str] = &["apply", "build", "create", "diff", "install", "kustomize", "replace", "template", "upgrade"];
 
 /// What says that they build a kustomization: `kustomize build`, `kubectl apply -k`, `kubectl kustomize`.
@@ -79,18 +84,26 @@ fn is_applied_plainly(text: &str, path: &str) -> bool {
 
 /// These files, and what is in them.
 fn texts(folder: &Path) -> impl Iterator<Item = (PathBuf, String)> {
+    files(folder).filter_map(|file| read(&file).map(|text| (file, text)))
+}
+
+fn files(folder: &Path) -> impl Iterator<Item = PathBuf> {
     PLACES.iter().flat_map(move |place| {
         let are_pipelines = place.starts_with('.');
         let files = entries(&folder.join(place), if DEEP.contains(place) { DEPTH } else { 0 });
-        files.into_iter().filter_map(move |file| {
-            let name = file.file_name().to_string_lossy().into_owned();
-            let is_known = ENDINGS.iter().any(|ending| name.ends_with(ending))
+        files.into_iter().map(|file| file.path()).filter(move |file| {
+            let name = file.file_name().unwrap_or_default().to_string_lossy();
+            is_document(file)
+                || ENDINGS.iter().any(|ending| name.ends_with(ending))
                 || BEGINNINGS.iter().any(|beginning| name.starts_with(beginning))
                 || are_pipelines && name.ends_with("ml")
-                || is_script(&name);
-            is_known.then(|| Some((file.path(), read(&file.path())?))).flatten()
+                || is_script(&name)
         })
     })
+}
+
+fn is_document(file: &Path) -> bool {
+    file.extension().is_some_and(|ending| DOCUMENTS.iter().any(|known| ending == *known))
 }
 
 /// What is in a folder, and in those below it, but for hidden ones and packages.
@@ -141,33 +154,24 @@ pub(super) fn player_of(manifest: &Path, played: &dyn Fn(&Path) -> Named) -> Opt
     (!is_applied(manifest)).then_some(player)
 }
 
-/// What these files give to `kubectl set`.
-pub(super) fn set_in(folder: &Path) -> Named {
-    let set = texts(folder).filter(|(_, text)| text.contains(" set ")).flat_map(|(file, text)| {
-        let text = text.replace("\\\n", " ");
-        let paths = text.split(['\n', '|', ';']).filter_map(|command| {
-            let mut words = command.split([' ', '\t', '=', '"', '\'']).filter(|word| !word.is_empty());
-            words.find(|word| is_builder(word))?;
-            words.find(|word| *word == "set")?;
-            words.find(|word| ["-f", "--filename"].contains(word))?;
-            words.next()
-        });
-        paths.map(|path| (file.clone(), path.to_owned())).collect::<Vec<_>>()
+/// The commands of the scripts and pipelines among these files that change objects or manifests.
+pub(super) fn commands_in(folder: &Path) -> Arc<[Command]> {
+    let top = context_of(folder).unwrap_or_else(|| folder.to_owned());
+    let commands = files(folder).filter(|file| !is_document(file)).flat_map(|file| {
+        let text = read(&file).unwrap_or_default().replace("\\\n", " ");
+        let lines = text.lines().filter(|line| !line.trim_start().starts_with('#'));
+        let changes =
+            |line: &&str| line.split([' ', '\t', '(', '"']).any(|word| EDITORS.contains(&word) || is_builder(word));
+        let file = slashes(file.strip_prefix(&top).unwrap_or(&file)).into_owned();
+        lines.filter(changes).map(|line| Command { file: file.clone(), line: line.to_owned() }).collect::<Vec<_>>()
     });
-    set.collect()
+    commands.collect()
 }
 
-/// The nearest file above a manifest that does so with it, as far as the path has no variables. `set` tells what
-/// [`set_in`] does.
-pub(super) fn setter_of(manifest: &Path, set: &dyn Fn(&Path) -> Named) -> Option<String> {
-    let top = context_of(manifest.parent()?)?;
-    let location = slashes(manifest);
-    let is_it = |path: &str| {
-        let behind = path.rsplit_once(['$', '}']).map(|(_, rest)| rest.split_once('/').map_or("", |(_, known)| known));
-        may_lead_to(behind.unwrap_or(path), &location)
-            || path.starts_with('/') && manifest.strip_prefix(&top).is_ok_and(|own| Path::new(path).ends_with(own))
-    };
-    nearest(manifest, &top, |folder| naming(&set(folder), is_it))
+/// Those of all folders above a manifest, the nearest first. `commands` tells what [`commands_in`] does.
+pub(super) fn commands_above(manifest: &Path, commands: &dyn Fn(&Path) -> Arc<[Command]>) -> Vec<Arc<[Command]>> {
+    let Some(top) = manifest.parent().and_then(context_of) else { return Vec::new() };
+    folders_above(manifest, &top).map(commands).collect()
 }
 
 /// The first of these files that scales something to no pod, and does not scale it up again.

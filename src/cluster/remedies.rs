@@ -163,7 +163,8 @@ impl Cluster<'_> {
         let spec = self.template_of(workload)?.spec.block.as_ref()?.span;
         let cut_off = self.spot_of(workload).is_some_and(|spot| spot.notice < seconds);
         let too_long = seconds > self.thresholds.autoscaler_grace_limit;
-        Some(repair.risky_if(cut_off || too_long).set(spec, &[GRACE], seconds))
+        // The pods of a Job that exists cannot be changed.
+        Some(repair.risky_if(cut_off || too_long || workload.kind == WorkloadKind::Job).set(spec, &[GRACE], seconds))
     }
 
     /// How a workload without a budget gets one: in words, and as a change.

@@ -306,7 +306,10 @@ fn is_split(script: &str, rest: &[Value]) -> bool {
         });
     let names_itself =
         matches!(rest, [only] if matches!(basename(&only.text), "--" | "-" | "_" | "sh" | "bash" | "ash"));
-    !rest.is_empty() && !names_itself && !uses_them && !script.trim().contains(char::is_whitespace)
+    let goes_on = script.trim_end().ends_with([';', '|'])
+        || script.trim_end().ends_with("&&")
+        || rest.first().is_some_and(|word| matches!(word.text.as_str(), "&&" | "||" | ";"));
+    !rest.is_empty() && !names_itself && !uses_them && (goes_on || !script.trim().contains(char::is_whitespace))
 }
 
 fn sleep(operands: &[Value]) -> Effect {

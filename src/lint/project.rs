@@ -12,7 +12,9 @@ mod live;
 mod namesakes;
 pub(super) mod reach;
 mod restarted;
+mod scripted;
 pub(super) mod silence;
+mod unbuilt;
 pub(super) mod weigh;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -280,7 +282,7 @@ impl<'f> Project<'f> {
         silence::reclassify(&mut diagnostics, &groups);
         added::keep_wanted(&mut diagnostics, &groups);
         if let Some((repositories, _)) = &self.repositories {
-            added::keep_apart(&mut diagnostics, repositories, &self.files);
+            scripted::settle(&mut diagnostics, repositories, &self.files);
         }
         let (silenced, unused) = silence::silenced(&mut diagnostics, &ignores, &self.sources, &groups);
         let unused: Vec<_> = unused.into_iter().filter(|one| reported.knows_all_of(one.place.source)).collect();
@@ -297,6 +299,9 @@ impl<'f> Project<'f> {
         // They are large, and this moves each of them once.
         diagnostics.sort_by_cached_key(|diagnostic| (diagnostic.finding.span, diagnostic.rule.id));
         self.merge_built(&mut diagnostics, &silenced);
+        if let Some(worlds) = self.worlds {
+            unbuilt::settle(&mut diagnostics, worlds, &self.files);
+        }
         generated::settle(&mut diagnostics, |id| self.file(id), |id| self.fate(id) == Some(Fate::Built));
         Checked { diagnostics, silenced }
     }

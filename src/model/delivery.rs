@@ -12,6 +12,8 @@ pub struct Delivery {
     pub folders: Vec<Folder>,
     /// Whether it changes what is there on the way: its namespace, or anything with patches.
     pub changes: bool,
+    /// Whether its patches may be about how pods stop, where they run, or how many do.
+    pub(crate) patches_pods: bool,
     /// The objects whose number of replicas stays as it is in the cluster, whatever is written.
     pub keeps: Vec<Kept>,
     /// What Argo CD is told about numbers of replicas, if it is to apply folders.

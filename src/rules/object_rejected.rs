@@ -17,7 +17,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
     }
     for (service, port) in cluster.nameless_ports() {
         let refused = format!("the API server refuses {}", service.title());
-        let finding = match port.name.set() {
+        let finding = match port.name.set().filter(|name| !name.is_empty()) {
             Some(name) => Finding::at(name.span, format!("{refused}: two of its ports are called `{}`", name.value))
                 .label("taken"),
             None => Finding::at(port.place.place(), format!("{refused}: it has several ports, and one has no name"))

@@ -38,8 +38,9 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         } else if let Some(shorter) = cluster.spot_advice(container.workload, enough) {
             finding.help(shorter)
         } else {
-            let is_worker =
-                cluster.worker_word(container).is_some() && cluster.exposure_of(container.workload).is_none();
+            let is_worker = cluster.worker_word(container).is_some()
+                && cluster.hook_only_sleeps(container)
+                && cluster.exposure_of(container.workload).is_none();
             let or = if is_worker { "remove the delay, during which it takes new jobs" } else { "shorten the delay" };
             finding
                 .help(format!("set `terminationGracePeriodSeconds: {enough}` in the pod's spec, or {or}"))

@@ -18,7 +18,10 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
 fn drops_all(cluster: &Cluster, workload: WorkloadRef<'_>) -> Option<Finding> {
     let numbers = cluster.rollouts_of(workload).find(|numbers| numbers.unavailable >= numbers.replicas)?;
     let (place, cause) = cause(workload, &numbers);
-    let severity = cluster.gap_severity(workload, numbers.replicas)?;
+    // Work that nobody asks for stands still, too.
+    let is_told = numbers.replicas > 1 && !numbers.forced && !cluster.elects_leader(workload);
+    let gap = cluster.gap_severity(workload, numbers.replicas);
+    let severity = gap.or(is_told.then_some(Severity::Info))?;
     let all = all_pods(numbers.replicas);
     let mut finding = Finding::at(
         place,
@@ -40,7 +43,8 @@ fn drops_all(cluster: &Cluster, workload: WorkloadRef<'_>) -> Option<Finding> {
         finding = finding.because(obstacle.place, obstacle.why);
     }
     let (help, repair) = cluster.keep_one(workload, &numbers);
-    Some(finding.help(help).repair(repair))
+    // Old and new workers may not get along.
+    Some(finding.help(help).repair(repair.filter(|_| gap.is_some())))
 }
 
 /// The field that brings it about, and how.

@@ -458,7 +458,7 @@ fn a_runbook_that_scales_to_no_pod_has_to_scale_up_itself() {
 }
 
 #[test]
-fn no_budget_is_added_to_a_file_that_kubectl_set_reads() {
+fn no_budget_is_added_in_the_way_of_a_script() {
     let web = deployment("          image: registry.tide.net/tide:1");
     let diff = |script: &str| {
         let folder = project(&[("k8s/web.yaml", &web), ("k8s/service.yaml", SERVICE), ("scripts/deploy.sh", script)]);
@@ -470,6 +470,10 @@ fn no_budget_is_added_to_a_file_that_kubectl_set_reads() {
         diff("kubectl set image \\\n  -f $DIR/web.yaml tide=$IMAGE --local -o yaml | kubectl apply -f -\n"),
         (false, true)
     );
+    for script in ["kubectl rollout status -f k8s/web.yaml", "yq -i '.a = 1' k8s/web.yaml", "kubectl create pdb tide"] {
+        assert_eq!(diff(script), (false, true), "{script}");
+    }
+    assert_eq!(diff("kubectl create pdb chat --selector app=chat\n"), (true, false));
     assert_eq!(diff("kubectl set image -f chat/web.yaml chat=$IMAGE --local\n"), (true, false));
     assert_eq!(diff("kubectl set image deploy/tide tide=$IMAGE; kubectl apply -f k8s/web.yaml\n"), (true, false));
 }
@@ -507,5 +511,22 @@ fn kubectl_takes_no_file_from_outside_of_the_folder() {
         let (_, out, _) = run(&folder, &["--select", "kustomization-refused", "--output-format", "concise"]);
         assert_eq!(out.matches("[kustomization-refused]").count(), 1, "{out}");
         assert!(out.contains(&format!("{severity}[kustomization-refused]")), "{out}");
+    }
+}
+
+#[test]
+fn no_line_is_changed_that_sed_looks_for() {
+    let web = deployment("          image: registry.tide.net/tide:1").replace("replicas: 3", "replicas: '2'");
+    for (script, is_fixed) in [
+        ("sed -i \"s/replicas: '2'/replicas: $PODS/\" k8s/web.yaml", false),
+        ("sed -i \"s/replicas: '2'/replicas: $PODS/\" k8s/chat.yaml", true),
+        ("sed -i \"s/tide:1/tide:$TAG/\" k8s/web.yaml", true),
+    ] {
+        let folder = project(&[("k8s/web.yaml", &web), ("deploy.sh", script)]);
+        assert_eq!(
+            run(&folder, &["--select", "wrong-type", "--diff"]).1.contains("+  replicas: 2"),
+            is_fixed,
+            "{script}"
+        );
     }
 }

@@ -341,3 +341,32 @@ fn a_delay_is_no_safe_fix_where_each_update_waits_for_it() {
     assert_eq!(applicability("RollingUpdate"), Some(Applicability::Safe));
     assert_eq!(applicability("Recreate"), Some(Applicability::Unsafe));
 }
+
+#[test]
+fn no_fix_meets_a_patch_that_is_not_built() {
+    let web = "apiVersion: v1\nkind: Service\nmetadata: {name: web}\nspec: {selector: {app: web}, ports: [{port: 80}]}\n---\n\
+               apiVersion: apps/v1\nkind: Deployment\nmetadata: {name: web}\nspec:\n  replicas: 3\n  \
+               selector: {matchLabels: {app: web}}\n  template:\n    metadata: {labels: {app: web}}\n    \
+               spec: {containers: [{name: web, image: 'shop.net/web:1'}]}\n";
+    let patch = "{apiVersion: apps/v1, kind: Deployment, metadata: {name: web}, spec: {template: {spec: \
+                 {containers: [{name: web, lifecycle: {preStop: {exec: {command: [sleep, '15']}}}}]}}}}";
+    let order = |name: &str, more: &str| {
+        format!(
+            "---\napiVersion: kustomize.toolkit.fluxcd.io/v1\nkind: Kustomization\nmetadata: {{name: {name}}}\n\
+             spec: {{path: ./web{more}}}\n"
+        )
+    };
+    let patched = order("prod", &format!(", patches: [{{patch: \"{patch}\"}}]"));
+    for (other, is_built, is_fixed) in [
+        (order("prod", "") + &order("test", ""), true, true),
+        (patched.clone() + &order("test", ""), true, false),
+        (patched, false, false),
+        (format!("# For kubectl patch.\n{patch}"), true, false),
+    ] {
+        let mut files = vec![("web/web.yaml".to_owned(), web.to_owned()), ("ops/other.yaml".to_owned(), other.clone())];
+        files.extend(is_built.then(|| ("web/kustomization.yaml".to_owned(), "resources: [web.yaml]\n".to_owned())));
+        let report = lint(&files, &Config { select: vec!["missing-prestop-delay".to_owned()], ..Config::default() });
+        let fixes: Vec<bool> = report.diagnostics.iter().map(|found| found.finding.fix.is_some()).collect();
+        assert_eq!(fixes, [is_fixed], "{other}");
+    }
+}

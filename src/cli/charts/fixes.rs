@@ -41,15 +41,16 @@ impl Plan {
     pub(in crate::cli) fn fix(&self, report: &mut Report, renderings: &[Rendering], thorough: bool) {
         let Some(helm) = &self.helm else { return };
         if report.diagnostics.iter().any(has_wishes) {
-            self.with_witnesses().prove(report, renderings, helm, thorough);
+            self.with_witnesses(thorough).prove(report, renderings, helm, thorough);
         }
     }
 
-    /// The same, and the charts with the files of values that nothing names: no fix may break them either.
-    fn with_witnesses(&self) -> Self {
+    /// The same, and the charts with the files of values that nothing names: no fix may break them either. Those outside
+    /// of a chart may be many for each of many, so that only who is `thorough` asks them.
+    fn with_witnesses(&self, thorough: bool) -> Self {
         let mut plan = self.clone();
         let is_named = |file: &PathBuf| self.runs.iter().any(|run| run.given.files.contains(file));
-        let outside = Outside::among(&self.ids.keys(), &self.texts);
+        let outside = Outside::among(&self.ids.keys().filter(|_| thorough), &self.texts);
         for planned in self.runs.iter().filter(|planned| planned.given.all_files().next().is_none()) {
             let files =
                 planned.layout.environments().into_iter().chain(outside.of(&planned.layout.folder, &self.texts));
@@ -80,9 +81,10 @@ impl Plan {
             let runs: Vec<usize> =
                 (0..).zip(&self.runs).filter(|(_, run)| run.reads(&recipe)).map(|(run, _)| run).collect();
             // What is not rendered cannot be compared.
-            let is_amended = runs.iter().filter_map(|run| self.runs.get(*run)).any(|run| run.given.is_amended);
+            let mut given = runs.iter().filter_map(|run| self.runs.get(*run)).map(|run| &run.given);
+            let is_open = given.any(|given| given.is_amended || !given.lacks.is_empty());
             let attempts = if thorough { ATTEMPTS } else { (FEW / runs.len().max(1)).min(4) };
-            let attempts = if is_amended { 0 } else { attempts };
+            let attempts = if is_open { 0 } else { attempts };
             let has_failed = AtomicBool::new(false);
             let workshop = Workshop {
                 plan: self,

@@ -35,9 +35,9 @@ impl<'p> Outside<'p> {
         let (own, name) = (top_keys(&own), name_of(chart));
         let is_for_it = |(file, keys): &&(&Path, BTreeSet<String>)| {
             let way: PathBuf = file.components().skip(in_common(file, chart)).collect();
-            let way = way.to_string_lossy();
+            let way = words(&way.to_string_lossy());
             2 * keys.intersection(&own).count() > keys.len()
-                && (way.contains(&name) || !self.charts.iter().any(|other| way.contains(other)))
+                && (way.contains(&words(&name)) || !self.charts.iter().any(|other| way.contains(&words(other))))
         };
         let mut files: Vec<&Path> = self.files.iter().filter(is_for_it).map(|(file, _)| *file).collect();
         files.sort_by_key(|file| (std::cmp::Reverse(in_common(file, chart)), *file));
@@ -53,6 +53,11 @@ fn is_called_values(file: &Path) -> bool {
 
 fn name_of(path: &Path) -> String {
     path.file_name().unwrap_or_default().to_string_lossy().into_owned()
+}
+
+/// The words of a name, each between blanks.
+fn words(name: &str) -> String {
+    format!(" {} ", name.replace(|letter: char| !letter.is_alphanumeric(), " "))
 }
 
 /// With how many folders two paths begin alike.

@@ -172,7 +172,13 @@ fn sign_in(container: ContainerRef<'_>) -> Option<(Span, &'static str)> {
         variable.name == "NVIDIA_VISIBLE_DEVICES" && variable.value.as_deref().is_some_and(is_some)
     };
     let gpu = || Some((own.env.iter().find(takes_gpu)?.place, "one pod may take all the memory of a GPU"));
-    sole.map(|(.., why)| (container.title(), *why)).or_else(gpu)
+    let counts_one = |variable: &&EnvVar| {
+        let name = variable.name.to_ascii_lowercase();
+        let of = name.strip_suffix("_replicas").filter(|_| variable.value.as_deref() == Some("1"));
+        of.is_some_and(|of| own.name().replace('-', "_").contains(of))
+    };
+    let told = || Some((own.env.iter().find(counts_one)?.place, "it is told that it is the only one"));
+    sole.map(|(.., why)| (container.title(), *why)).or_else(gpu).or_else(told)
 }
 
 /// Whether a value, or a flag with its value, leads to a database that runs in the program itself.

@@ -19,8 +19,17 @@ pub struct Repository {
 type Near = dyn Fn(&str) -> Option<Arc<Repository>> + Send + Sync;
 type Read = dyn Fn(&str) -> Option<String> + Send + Sync;
 type Teller = dyn Fn(&str) -> Option<String> + Send + Sync;
+type Commands = dyn Fn(&str) -> Vec<Arc<[Command]>> + Send + Sync;
 type Applied = dyn Fn(&str) -> bool + Send + Sync;
 type Listens = dyn Fn(&str, Interpreter) -> Option<bool> + Send + Sync;
+
+/// A line of a script or a pipeline that changes objects or manifests.
+pub struct Command {
+    /// The path of its file, in the repository.
+    pub file: String,
+    /// The line, with those that continue it.
+    pub line: String,
+}
 
 /// Knows the repositories that manifests are in.
 pub struct Repositories {
@@ -31,7 +40,7 @@ pub struct Repositories {
     filler: Box<Teller>,
     player: Box<Teller>,
     stopper: Box<Teller>,
-    setter: Box<Teller>,
+    commands: Box<Commands>,
     applied: Box<Applied>,
     listens: Box<Listens>,
 }
@@ -51,7 +60,7 @@ impl Repositories {
             filler: Box::new(|_| None),
             player: Box::new(|_| None),
             stopper: Box::new(|_| None),
-            setter: Box::new(|_| None),
+            commands: Box::new(|_| Vec::new()),
             applied: Box::new(|_| false),
             listens: Box::new(|_, _| None),
         }
@@ -86,15 +95,16 @@ impl Repositories {
         (self.stopper)(location)
     }
 
-    /// Takes who finds the script or pipeline that gives the manifest at a location to `kubectl set`.
+    /// Takes who finds the commands of scripts and pipelines in each folder above the manifest at a location.
     #[must_use]
-    pub fn with_setters(self, setter: impl Fn(&str) -> Option<String> + Send + Sync + 'static) -> Self {
-        Self { setter: Box::new(setter), ..self }
+    pub fn with_commands(self, commands: impl Fn(&str) -> Vec<Arc<[Command]>> + Send + Sync + 'static) -> Self {
+        Self { commands: Box::new(commands), ..self }
     }
 
-    /// The path of such a file, in the repository.
-    pub(crate) fn setter_of(&self, location: &str) -> Option<String> {
-        (self.setter)(location)
+    /// The path of the nearest script or pipeline above a manifest that has a certain command.
+    pub(crate) fn script_with(&self, location: &str, is_it: impl Fn(&str) -> bool) -> Option<String> {
+        let folders = (self.commands)(location);
+        folders.iter().flat_map(|commands| commands.iter()).find(|it| is_it(&it.line)).map(|it| it.file.clone())
     }
 
     /// Takes who tells whether a document, a script or a pipeline says to apply the manifest at a location.

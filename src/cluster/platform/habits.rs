@@ -23,6 +23,16 @@ const HELPERS: &[&str] = &[
 ];
 
 impl Cluster<'_> {
+    /// Whether a container's preStop hook does nothing but sleep, and say so.
+    pub fn hook_only_sleeps(&self, container: ContainerRef<'_>) -> bool {
+        let words = self.hook_words(container);
+        let script =
+            words.iter().rposition(|word| word.starts_with('-') && word.ends_with('c')).map_or(0, |flag| flag + 1);
+        let script = words.get(script..).unwrap_or_default().join(" ");
+        let mut programs = commands(&script).filter_map(|command| command.first()?.rsplit('/').next());
+        programs.all(|program| matches!(program, "sleep" | "echo"))
+    }
+
     /// The part of a container's preStop command that makes its readiness probe fail before the delay is over: it
     /// removes the file that the probe looks for, makes the one that must not be there, or tells Envoy to fail its health
     /// checks.

@@ -116,6 +116,8 @@ impl Cluster<'_> {
             return Vec::new();
         }
         let mapped = self.written_variables(container).into_iter().filter(|variable| variable.elsewhere);
+        let is_overridden = |name: &str| container.env.iter().any(|entry| entry.name == name && entry.value.is_some());
+        let mapped = mapped.filter(|variable| !is_overridden(variable.name));
         mapped.filter_map(|variable| Some((variable.place, variable.name, variable.text?))).collect()
     }
 

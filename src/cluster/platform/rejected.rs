@@ -156,12 +156,13 @@ impl Cluster<'_> {
         })
     }
 
-    /// The Services with several ports, each with its first port that has no name, or that of an earlier one. A patch names
-    /// ports by their numbers.
+    /// The Services with several ports, each with its first port that has no name, or that of an earlier one. A patch, which
+    /// mostly has no selector, names ports by their numbers.
     pub fn nameless_ports(&self) -> impl Iterator<Item = (Of<'_, Service>, &ServicePort)> {
-        self.services().filter(|service| service.ports.len() > 1).filter_map(|service| {
+        self.services().filter(|service| service.ports.len() > 1 && service.selector.is_some()).filter_map(|service| {
             let mut names = BTreeSet::new();
-            let is_nameless = |port: &&ServicePort| port.name.is_absent();
+            let is_nameless =
+                |port: &&ServicePort| port.name.is_absent() || port.name.known().is_some_and(String::is_empty);
             let ports = || service.body.ports.iter();
             let taken = || ports().find(|port| port.name.known().is_some_and(|name| !names.insert(name)));
             let port = ports().find(is_nameless).or_else(taken)?;

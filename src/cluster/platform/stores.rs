@@ -334,7 +334,10 @@ fn mounted_elsewhere<'c>(
     let own = system.own_volume.as_ref().filter(|own| own.is_in(image)).map(|own| &own.folder);
     let writes_to = system.begins_in.as_ref().or(own).or(system.folders.first())?;
     let is_lasting = volume.is_none_or(|volume| !matches!(volume.storage, Storage::Files | Storage::Temporary));
-    let may_be_told = names(container, &mount.path) || has_settings(container, volumes) || container.env_from;
+    let may_be_told = names(container, &mount.path)
+        || has_settings(container, volumes)
+        || container.env_from
+        || container.words().flatten().any(|word| word.contains("$(") || word.starts_with("--config") || word == "-f");
     let variable = system.variables.first().map(String::as_str);
     (is_lasting && !may_be_told).then_some(Missed {
         volume,

@@ -48,7 +48,9 @@ impl Cluster<'_> {
                     let pods = self.template_of(workload).map(|template| &template.labels);
                     let mut wanted = selector.wanted().filter(|(wanted, _)| wanted == key);
                     let is_slip = |actual: &String| {
-                        NAMING.contains(&key.as_str()) && wanted.any(|(_, wanted)| is_misspelled(wanted, actual))
+                        NAMING.contains(&key.as_str())
+                            && wanted
+                                .any(|(_, wanted)| is_misspelled(wanted, actual) || is_slip_for(from, wanted, actual))
                     };
                     let same_name = NAMING.contains(&key.as_str()) && from.name() == workload.object.name();
                     named_by.is_some()
@@ -106,7 +108,7 @@ impl Cluster<'_> {
                     let wanted = selector.labels.value(key).unwrap_or("");
                     let same_name = service.object.name() == workload.object.name();
                     let similar = match actual {
-                        Some(actual) => resembles(wanted, actual),
+                        Some(actual) => resembles(wanted, actual) || is_slip_for(service.object, wanted, actual),
                         None => self.template_of(workload).is_some_and(|template| {
                             let mut values = template.labels.entries.iter().filter_map(|label| label.value.known());
                             values.any(|value| value == wanted)
@@ -114,8 +116,9 @@ impl Cluster<'_> {
                     };
                     // A second Service for the same pods is as good as the first one, if only a letter is wrong.
                     // Nobody makes the same slip in its name.
-                    let is_slip = actual.as_ref().is_some_and(|actual| is_misspelled(wanted, actual))
-                        && service.object.name() != wanted;
+                    let is_slip = actual.as_ref().is_some_and(|actual| {
+                        is_misspelled(wanted, actual) || is_slip_for(service.object, wanted, actual)
+                    }) && service.object.name() != wanted;
                     same_name && similar || (alone || is_slip) && (same_name || similar && !made_by_operator)
                 }
             }
@@ -266,7 +269,12 @@ pub(super) fn resembles(a: &str, b: &str) -> bool {
         rest.is_some_and(is_version) || says_more(long, short)
     };
     let slip = a.len().min(b.len()) >= SHORTEST && strsim::osa_distance(a, b) <= FURTHEST && !are_siblings(a, b);
-    without_digits(a) != without_digits(b) && (slip || is_short_slip(a, b) || part(a, b) || part(b, a))
+    without_digits(a) != without_digits(b) && (slip || part(a, b) || part(b, a))
+}
+
+/// Whether an object asks for a short word with a slip in it, and is called after the word without.
+fn is_slip_for(object: &Object, wanted: &str, actual: &str) -> bool {
+    is_short_slip(wanted, actual) && object.name().split('-').any(|word| word == actual)
 }
 
 /// Whether a short word is another one with two letters swapped, with one doubled, or in the plural. With any other letter
@@ -292,7 +300,7 @@ fn is_short_slip(a: &str, b: &str) -> bool {
 
 /// Whether two keys of labels differ in one letter. Numbers tell things apart.
 fn is_slip_of_key(a: &str, b: &str) -> bool {
-    typing_mistakes(a, b) == 1 && a.matches(char::is_numeric).eq(b.matches(char::is_numeric))
+    typing_mistakes(a, b) == 1 && !are_siblings(a, b) && a.matches(char::is_numeric).eq(b.matches(char::is_numeric))
 }
 
 /// Whether two values differ in a word that is too short for so many mistakes: `shop-us` and `shop-eu`.
@@ -366,7 +374,7 @@ fn is_one_application(selector: &Selector, differs: &str, pods: &Labels) -> bool
 
 #[cfg(test)]
 mod tests {
-    use super::resembles;
+    use super::{is_short_slip, resembles};
 
     #[test]
     fn slips_are_told_from_siblings() {
@@ -382,8 +390,8 @@ mod tests {
         for (one, other) in [("shop-us", "shop-eu"), ("redis-a", "redis-b"), ("db-east", "db-west")] {
             assert!(!resembles(one, other), "{one}");
         }
-        assert!(resembles("cart", "carts") && resembles("shopp", "shop") && resembles("wbe", "web"));
-        assert!(!resembles("cart", "card") && !resembles("web", "webx") && !resembles("db", "bd"));
+        assert!(is_short_slip("cart", "carts") && is_short_slip("shopp", "shop") && is_short_slip("wbe", "web"));
+        assert!(!is_short_slip("cart", "card") && !is_short_slip("web", "webx") && !is_short_slip("db", "bd"));
         assert!(resembles("orders-bd", "orders-db") && resembles("shop-apl", "shop-api"));
     }
 }

@@ -8,7 +8,9 @@ use crate::cluster::platform::data::{CONSOLES, holds};
 use crate::cluster::platform::image::{Image, is_sidecar, stands_aside};
 use crate::cluster::{Cluster, ContainerRef, Of, WorkloadRef};
 use crate::finding::{Finding, Subject};
-use crate::model::{Autoscaler, Body, Budget, Container, InlinePatch, Kustomization, Object, Route, WorkloadKind};
+use crate::model::{
+    Autoscaler, Body, Budget, Container, InlinePatch, Kustomization, Object, PodSpec, Route, Storage, WorkloadKind,
+};
 use crate::source::Span;
 
 /// What folders are called whose files were copied from their makers.
@@ -174,11 +176,16 @@ impl Cluster<'_> {
                     && exposure.service.body.internal_traffic_policy.known().is_none_or(|policy| policy != "Local")
             }) && self.sign_of_owner(workload).or_else(|| self.sign_in_front(workload)).is_none()
         };
-        // Nobody can ask an agent without a port for anything, and an exporter is asked again.
+        // Nobody can ask an agent without a port for anything, unless by a socket in a folder of the node. A priority says that it matters.
         let only_reports = || {
             let is_agent = |it: ContainerRef<'_>| it.ports.is_empty() && it.name().rsplit('-').next() == Some("agent");
-            self.services_of(workload).next().is_none() && self.containers(workload).all(is_agent)
-                || workload.object.name().ends_with("-exporter")
+            let is_plain = |spec: &PodSpec| {
+                spec.priority_class.is_absent()
+                    && !spec.volumes.iter().any(|it| matches!(it.storage, Storage::HostPath(_)))
+            };
+            self.services_of(workload).next().is_none()
+                && self.containers(workload).all(is_agent)
+                && self.template_of(workload).is_some_and(|template| is_plain(&template.spec))
         };
         !self.is_on_trial(workload) && !self.can_wait(workload) && !collects() && !only_reports()
     }

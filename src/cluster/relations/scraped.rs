@@ -10,7 +10,9 @@ impl Cluster<'_> {
     /// Whether nobody asks a Service but who collects metrics.
     pub fn is_only_scraped(&self, service: Of<'_, Service>) -> bool {
         // Who does so comes from inside.
-        self.is_called_for_metrics(service) && self.routes_of(service).next().is_none()
+        let is_for_browsers =
+            || service.has_balancer() && service.ports.iter().any(|it| matches!(it.port.known(), Some(80 | 443)));
+        self.is_called_for_metrics(service) && self.routes_of(service).next().is_none() && !is_for_browsers()
             || self.is_for_monitor(service)
             || !service.ports.is_empty() && service.ports.iter().all(|port| self.is_scraped(service, port))
     }

@@ -13,11 +13,11 @@ pub(super) const MAKERS: &[&str] =
 
 impl Cluster<'_> {
     /// Whether a template near an object may make pods that its selector matches. One with another name than anything that
-    /// the object speaks of makes others, unless it is in the same file.
+    /// the object speaks of makes others, unless it is in the same file, and no Job.
     pub(in crate::cluster) fn may_be_selected_later(&self, from: &Object, selector: &Selector) -> bool {
         self.unread_near(from, MAKERS).any(|unread| {
             let name = unread.name();
-            let is_beside = unread.span.source == from.span.source;
+            let is_beside = unread.span.source == from.span.source && !unread.kind.value.ends_with("Job");
             is_beside || name.is_empty() || name == from.name() || selector.wanted().any(|(_, value)| value == name)
         }) || self.is_mislabelled_for(from, selector)
             || selector

@@ -1,7 +1,8 @@
 //! How an update gets past what is in its way, or leaves a pod that answers.
 
+use crate::cluster::relations::select::{Match, matches};
 use crate::cluster::{Cluster, Need, RolloutNumbers, ServerSideApplier, WorkloadRef};
-use crate::model::{Body, WorkloadKind, kubectl, resource};
+use crate::model::{Body, PodTemplate, WorkloadKind, kubectl, resource};
 use crate::repair::Repair;
 
 /// How an update takes a pod before it starts another one.
@@ -114,7 +115,7 @@ impl Cluster<'_> {
             // With the old pod gone, the new one would still wait for the node of the other.
             let beside = |other: WorkloadRef<'_>| {
                 format!(
-                    "{} mounts it, too, so that `Recreate` would not free it: give each a claim of its own, or keep both on one node by a required `podAffinity`",
+                    "{} mounts it, too, so that `Recreate` would not free it: give each a claim of its own, or keep both on one node by a required `podAffinity` to a label that the pods of both have",
                     other.title()
                 )
             };
@@ -136,7 +137,10 @@ impl Cluster<'_> {
 
     /// The other workloads that mount a claim which this one holds for its node. One of the same name is a variant of it.
     fn other_users<'c>(&'c self, workload: WorkloadRef<'c>) -> impl Iterator<Item = WorkloadRef<'c>> {
-        let users = self.held_claims(workload).flat_map(|held| self.relations.claims.sources_of(held.claim.id));
+        let users = self
+            .held_claims(workload)
+            .filter(|held| !held.by_pod)
+            .flat_map(|held| self.relations.claims.sources_of(held.claim.id));
         users.filter_map(|&id| self.workload(id)).filter(move |user| user.object.name() != workload.object.name())
     }
 
@@ -184,7 +188,17 @@ impl Cluster<'_> {
 
     /// Whether something may be in the way of one pod more than a workload has.
     pub fn may_lack_room(&self, workload: WorkloadRef<'_>) -> bool {
-        self.may_need_turns(workload) || self.is_under_quota(workload)
+        // A placeholder may come to a port of the node, or to the pods' own label in an anti-affinity.
+        let is_open = |template: &PodTemplate| {
+            let spec = &template.spec;
+            let mut selectors = spec.affinity.anti_required.iter().filter_map(|term| term.selector.as_ref());
+            spec.host_network.is_unknown()
+                || spec.containers.iter().flat_map(|container| &container.ports).any(|port| port.host_port.is_unknown())
+                || selectors.any(|selector| matches(selector, &template.labels) == Match::Unknown)
+        };
+        self.may_need_turns(workload)
+            || self.is_under_quota(workload)
+            || self.template_of(workload).is_some_and(is_open)
     }
 
     /// Whether a ResourceQuota may refuse a pod of a workload.

@@ -42,7 +42,9 @@ pub(super) fn settle<'f>(diagnostics: &mut [Diagnostic], file: impl Fn(SourceId)
                 file(place.source).and_then(reason).or_else(in_values)
             }
             "publish-not-ready-addresses" => {
-                let says_so = |text: &str| text.contains("ready") && UNREADY.iter().any(|word| text.contains(word));
+                let says_so = |text: &str| {
+                    text.replace("already", "").contains("ready") && UNREADY.iter().any(|word| text.contains(word))
+                };
                 file(place.source).and_then(|file| reason_at(file, place, &says_so))
             }
             "single-replica" => file(place.source).and_then(|file| reason_for(file, place, 1, ONE)),

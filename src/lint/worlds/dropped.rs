@@ -3,6 +3,9 @@
 use crate::finding::{Finding, Severity};
 use crate::model::{ArgoSync, DROPPED, Object, group_of, is_custom};
 
+/// Fields that nothing is valid without that has them.
+const REQUIRED: &[&str] = &["containerPort", "containers", "image", "mountPath", "port", "spec", "template"];
+
 /// Flux reads objects of Kubernetes' own kinds by their types first, which loses the field, and applies all others on the
 /// server, which refuses it.
 /// Source: `fluxcd/pkg/ssa/normalize`, `UnstructuredList`.
@@ -29,9 +32,13 @@ pub(in crate::lint) fn by_argo_cd(finding: &mut Finding, object: Option<&Object>
 
 fn drop_it(finding: &mut Finding, how: &str) {
     let Some((what, then)) = finding.message.split_once(DROPPED) else { return };
+    let help = finding.help.as_deref().unwrap_or("");
+    if REQUIRED.iter().any(|field| help.starts_with(&format!("write `{field}`"))) {
+        finding.message = format!("{what}without the field that is meant, the API server refuses the object");
+        return;
+    }
     // Nothing is lost with what is only to be removed, and no request with what a pod may not do.
-    let is_lost =
-        !finding.help.as_deref().unwrap_or("").starts_with("remove") && !what.starts_with("`securityContext`");
+    let is_lost = !help.starts_with("remove") && !what.starts_with("`securityContext`");
     let most = if is_lost { Severity::Warning } else { Severity::Info };
     finding.severity = Some(finding.severity.map_or(most, |severity| severity.min(most)));
     finding.message = format!("{what}{how}{then}");

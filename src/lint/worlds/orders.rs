@@ -4,11 +4,11 @@ use std::collections::BTreeSet;
 
 use foldhash::{HashMap, HashSet};
 
-use super::is_below;
 use super::leftover::up_from;
 use super::paths::folder_of;
 use super::pattern::Pattern;
 use super::world::World;
+use super::{Worlds, is_below};
 use crate::cluster::{Purpose, is_to_fill_in};
 use crate::compose::kustomize::{Order, join};
 use crate::compose::roots::{self, Recipes};
@@ -191,6 +191,7 @@ pub(in crate::lint) struct Applier {
     order: SourceId,
     target: Target,
     keeps: Vec<Kept>,
+    patches_pods: bool,
     /// How, if it is Argo CD.
     sync: Option<ArgoSync>,
 }
@@ -209,7 +210,14 @@ impl Applier {
     /// Who applies one of the folders that a set of applications leads to.
     pub(super) fn of_set(file: &File, set: &Object, target: Target) -> Self {
         let keeps = delivery(set).map(|delivery| delivery.keeps.clone()).unwrap_or_default();
-        Self { order: file.id, target, keeps, sync: delivery(set).and_then(|delivery| delivery.sync.clone()) }
+        let patches_pods = delivery(set).is_some_and(|delivery| delivery.patches_pods);
+        Self {
+            order: file.id,
+            target,
+            keeps,
+            patches_pods,
+            sync: delivery(set).and_then(|delivery| delivery.sync.clone()),
+        }
     }
 
     /// Those that some files order, and those of sets.
@@ -231,7 +239,13 @@ impl Applier {
                     }
                     None => Target::Open(Pattern::of(file, folder)?),
                 };
-                Some(Self { order: file.id, target, keeps: delivery.keeps.clone(), sync: delivery.sync.clone() })
+                Some(Self {
+                    order: file.id,
+                    target,
+                    keeps: delivery.keeps.clone(),
+                    patches_pods: delivery.patches_pods,
+                    sync: delivery.sync.clone(),
+                })
             })
         };
         files.flat_map(of_file).chain(of_sets).collect()
@@ -260,6 +274,38 @@ impl Applier {
 
     fn keeps(&self, object: &Object) -> bool {
         self.keeps.iter().any(|kept| kept.has(object))
+    }
+}
+
+/// What orders patch whose patches are in no build.
+pub(in crate::lint) struct Patched<'w> {
+    /// What kustomizations are made of.
+    parts: HashSet<&'w str>,
+    /// Folders without one.
+    plain: Vec<&'w str>,
+}
+
+impl Patched<'_> {
+    /// Whether a file belongs to that.
+    pub(in crate::lint) fn has(&self, location: &str) -> bool {
+        self.parts.contains(location) || self.plain.iter().any(|folder| is_below(location, folder))
+    }
+}
+
+impl Worlds {
+    /// What orders patch in a way that is not built: a folder is built once, with its order if there is one, and only where
+    /// it has a kustomization.
+    pub(in crate::lint) fn patched_unseen(&self) -> Patched<'_> {
+        let unseen = self.appliers.iter().filter(|applier| applier.patches_pods).filter_map(|applier| {
+            let (Target::Folder(folder) | Target::Deep(folder)) = &applier.target else { return None };
+            let is_it = |world: &World| {
+                world.folder.as_ref() == Some(folder) && world.rendering.orders.contains(&applier.order)
+            };
+            let is_only = self.appliers.iter().filter(|other| other.builds(folder)).count() == 1;
+            (!is_only || !self.built().any(is_it)).then_some(folder.as_str())
+        });
+        let (built, plain): (Vec<&str>, Vec<&str>) = unseen.partition(|folder| self.recipes.contains_key(*folder));
+        Patched { parts: roots::parts_of_all(&self.recipes, built), plain }
     }
 }
 

@@ -21,8 +21,29 @@ pub(super) fn flux(object: &Fields<'_, '_>) -> Delivery {
     Delivery {
         folders: vec![Folder { path: spec.text("path"), repository, is_deep: true }],
         changes,
+        patches_pods: patches_pods(&spec),
         ..Delivery::default()
     }
+}
+
+/// Whether the patches or components of an order may change what fixes write, or depend on.
+fn patches_pods(order: &Fields<'_, '_>) -> bool {
+    const WORDS: &[&str] = &[
+        "Available",
+        "Grace",
+        "affinity",
+        "hostPort",
+        "lifecycle",
+        "limits",
+        "revisionHistoryLimit",
+        "strategy",
+        "Strategy",
+        "Unavailable",
+        "volumes",
+    ];
+    let mut patches = order.each("patches", &CUSTOM).into_iter().map(|patch| patch.text("patch"));
+    order.get("components").is_some()
+        || patches.any(|text| text.known().is_none_or(|text| WORDS.iter().any(|word| text.contains(word))))
 }
 
 /// `spec.url` of a Flux `GitRepository`.
@@ -50,6 +71,11 @@ pub(super) fn argo(object: &Fields<'_, '_>) -> Delivery {
     let (ignores, respects) = (ignored_replicas(&spec), asks("RespectIgnoreDifferences=true"));
     Delivery {
         changes: one.iter().chain(&many).filter_map(|source| source.fields("kustomize", &CUSTOM)).any(changes),
+        patches_pods: one
+            .iter()
+            .chain(&many)
+            .filter_map(|source| source.fields("kustomize", &CUSTOM))
+            .any(|it| patches_pods(&it)),
         keeps: if respects { ignores.clone() } else { Vec::new() },
         sync: (!folders.is_empty()).then(|| ArgoSync {
             // `Replace=true` wins over it.

@@ -1,0 +1,91 @@
+//! Fixes that would get in the way of a script or a pipeline, which does more to a manifest than to apply it.
+
+use crate::cluster::Repositories;
+use crate::lint::File;
+use crate::repair::{Change, Repair};
+use crate::report::Diagnostic;
+use crate::source::Source;
+
+/// What scripts do in place of a rule's fix: the rule, the words of such a command, and what it does.
+const INSTEAD: &[(&str, &[&str], &str)] = &[
+    ("missing-pdb", &["create", "pdb"], "creates one"),
+    ("missing-pdb", &["create", "poddisruptionbudget"], "creates one"),
+    ("rollout-paused", &["rollout", "resume"], "resumes it"),
+    ("service-selects-version", &["patch", "selector"], "switches it"),
+    ("service-selects-version", &["set", "selector"], "switches it"),
+    ("single-replica", &["autoscale"], "gives it an autoscaler"),
+    ("statefulset-update-stalled", &["patch", "partition"], "lowers it"),
+];
+
+/// Fields whose lines `sed` often looks for, with their values.
+const SOUGHT: &[&str] =
+    &["maxSurge", "maxUnavailable", "minAvailable", "minReplicas", "replicas", "terminationGracePeriodSeconds"];
+
+/// Takes such fixes away, and says which script to look at.
+pub(super) fn settle(diagnostics: &mut [Diagnostic], repositories: &Repositories, files: &[Option<&File>]) {
+    for diagnostic in diagnostics.iter_mut().filter(|it| !it.is_live) {
+        let Some(repair) = &diagnostic.finding.repair else { continue };
+        let place = repair.changes.first().map_or(diagnostic.finding.span, Change::base);
+        let Some(file) = files.get(place.source.0 as usize).copied().flatten() else { continue };
+        let reason = done_instead(diagnostic, repositories, &file.source)
+            .or_else(|| needs_one_object(repair, repositories, &file.source))
+            .or_else(|| looks_for_line(diagnostic, repositories, &file.source));
+        let Some(reason) = reason else { continue };
+        diagnostic.finding.repair = None;
+        diagnostic.finding.help.iter_mut().for_each(|help| help.push_str(&reason));
+    }
+}
+
+fn done_instead(diagnostic: &Diagnostic, repositories: &Repositories, source: &Source) -> Option<String> {
+    let name = diagnostic.object.as_ref()?.name.as_str();
+    INSTEAD.iter().filter(|(rule, ..)| *rule == diagnostic.rule.id).find_map(|(_, wanted, does)| {
+        let is_it = |line: &str| {
+            wanted.iter().all(|wanted| words(line).any(|word| word == *wanted))
+                && (line.contains('$') || words(line).any(|word| word == name))
+        };
+        Some(format!("; unless `{}` {does}", repositories.script_with(source.location(), is_it)?))
+    })
+}
+
+/// `kubectl set` and `kubectl rollout` fail at an object without pods, and `yq` writes to each one of a file.
+fn needs_one_object(repair: &Repair, repositories: &Repositories, source: &Source) -> Option<String> {
+    repair.changes.iter().find(|change| matches!(change, Change::Append { .. }))?;
+    let takes_it = |command: &str| {
+        let mut parts = command.split([' ', '\t', '=', '"', '\'']).filter(|word| !word.is_empty());
+        let is_for_pods = words(command).any(|word| matches!(word, "set" | "rollout"));
+        let is_for_all = words(command).any(|word| word == "yq") && !command.contains("select(");
+        (is_for_pods || is_for_all) && parts.any(|path| may_mean(path, source))
+    };
+    let script = repositories.script_with(source.location(), |line| line.split(['|', ';', '&']).any(takes_it))?;
+    Some(format!("; in a file of its own: `{script}` takes this one for the workload alone"))
+}
+
+/// `sed` says nothing where it does not find a line any more.
+fn looks_for_line(diagnostic: &Diagnostic, repositories: &Repositories, source: &Source) -> Option<String> {
+    let finding = &diagnostic.finding;
+    let said = [Some(&finding.message), finding.help.as_ref()];
+    let mut fields =
+        SOUGHT.iter().filter(|field| said.iter().flatten().any(|text| text.contains(&format!("`{field}"))));
+    fields.find_map(|field| {
+        let is_it = |line: &str| {
+            let mut paths = line.split([' ', '\t', '"', '\'']).filter(|word| word.ends_with("ml")).peekable();
+            words(line).any(|word| word == "sed")
+                && line.contains(&format!("{field}: "))
+                && (paths.peek().is_none() || paths.any(|path| path.contains('*') || may_mean(path, source)))
+        };
+        let script = repositories.script_with(source.location(), is_it)?;
+        Some(format!("; and see to it that `sed` in `{script}` still finds `{field}`"))
+    })
+}
+
+fn words(line: &str) -> impl Iterator<Item = &str> {
+    line.split(|letter: char| !letter.is_ascii_alphanumeric() && letter != '-')
+}
+
+/// Whether a path may mean a manifest, from some folder, as far as it has no variables.
+fn may_mean(path: &str, source: &Source) -> bool {
+    let behind = path.rsplit_once(['$', '}']).map(|(_, rest)| rest.split_once('/').map_or("", |(_, known)| known));
+    let known = behind.unwrap_or(path).trim_start_matches("../").trim_start_matches("./");
+    let ends_with = |whole: &str, end: &str| whole.strip_suffix(end).is_some_and(|above| above.ends_with('/'));
+    ends_with(source.location(), known) || path.starts_with('/') && ends_with(path, source.within_project())
+}
