@@ -27,7 +27,7 @@ mod webhook;
 mod workload;
 
 pub use config_map::{ConfigMap, ConfigVolume, tells_stop_time};
-pub use decode::DROPPED;
+pub use decode::{DROPPED, REQUIRED};
 pub use delivery::{ArgoSync, Delivery, Folder, Kept};
 pub use field::{Amount, Field, Label, Labels, Spanned};
 pub use kinds::{group_of, is_custom, relevant};

@@ -676,7 +676,7 @@ pub static RULES: &[Rule] = &[
         enabled: true,
         fix: None,
         since: "0.1.0",
-        replaces: &["object-rejected", "update-strategy-rejected"],
+        replaces: &["object-rejected"],
         page: include_str!("../rules/patch-without-effect.md"),
         check: patch_without_effect::check,
     },

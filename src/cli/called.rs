@@ -160,8 +160,9 @@ pub(super) fn commands_in(folder: &Path) -> Arc<[Command]> {
     let commands = files(folder).filter(|file| !is_document(file)).flat_map(|file| {
         let text = read(&file).unwrap_or_default().replace("\\\n", " ");
         let lines = text.lines().filter(|line| !line.trim_start().starts_with('#'));
-        let changes =
-            |line: &&str| line.split([' ', '\t', '(', '"']).any(|word| EDITORS.contains(&word) || is_builder(word));
+        let changes = |line: &&str| {
+            line.split([' ', '\t', '(', '"', '\'', '`', '=']).any(|word| EDITORS.contains(&word) || is_builder(word))
+        };
         let file = slashes(file.strip_prefix(&top).unwrap_or(&file)).into_owned();
         lines.filter(changes).map(|line| Command { file: file.clone(), line: line.to_owned() }).collect::<Vec<_>>()
     });

@@ -306,9 +306,8 @@ fn is_split(script: &str, rest: &[Value]) -> bool {
         });
     let names_itself =
         matches!(rest, [only] if matches!(basename(&only.text), "--" | "-" | "_" | "sh" | "bash" | "ash"));
-    let goes_on = script.trim_end().ends_with([';', '|'])
-        || script.trim_end().ends_with("&&")
-        || rest.first().is_some_and(|word| matches!(word.text.as_str(), "&&" | "||" | ";"));
+    let is_command = matches!(rest, [_, _, ..]) || rest.iter().any(|word| word.text.contains(' '));
+    let goes_on = is_command && (script.trim_end().ends_with(';') || script.trim_end().ends_with("&&"));
     !rest.is_empty() && !names_itself && !uses_them && (goes_on || !script.trim().contains(char::is_whitespace))
 }
 

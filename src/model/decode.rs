@@ -31,6 +31,9 @@ pub(super) enum Schema {
 /// What becomes of a field that the API does not know.
 pub const DROPPED: &str = "kubectl refuses it, other clients drop it";
 
+/// How such a message ends where no client gets the object applied without the field that was meant.
+pub const REQUIRED: &str = ", and the one that is meant is required";
+
 /// The fields that are integers of 64 bits; all others have 32.
 /// Source: kubernetes `staging/src/k8s.io/api/core/v1/types.go` and `batch/v1/types.go`.
 const LONG: &[&str] = &[

@@ -55,3 +55,25 @@ pub struct InlinePatch {
     /// `patch`
     pub patch: Spanned<String>,
 }
+
+impl InlinePatch {
+    /// Whether it may change what fixes write, or depend on: how pods stop, where they run, or how many may go.
+    pub(crate) fn may_meet_a_fix(&self) -> bool {
+        const WORDS: &[&str] = &[
+            "Available",
+            "Grace",
+            "Strategy",
+            "Unavailable",
+            "affinity",
+            "gpu",
+            "hostPort",
+            "lifecycle",
+            "revisionHistoryLimit",
+            "strategy",
+            "volumes",
+        ];
+        let is_for_orders =
+            self.kind.known().is_some_and(|kind| ["HelmRelease", "Kustomization"].contains(&kind.as_str()));
+        !is_for_orders && WORDS.iter().any(|word| self.patch.contains(word))
+    }
+}

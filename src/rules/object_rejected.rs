@@ -8,6 +8,8 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
             Rejection::Name(name) if cluster.is_name_to_give(name) => {
                 finding(workload, rejection).severity(Severity::Info)
             }
+            // Without any `metadata` it is a piece to copy.
+            _ if workload.object.metadata.block.is_none() => finding(workload, rejection).severity(Severity::Info),
             _ => finding(workload, rejection),
         }));
     }

@@ -356,12 +356,19 @@ fn no_fix_meets_a_patch_that_is_not_built() {
              spec: {{path: ./web{more}}}\n"
         )
     };
+    let component = "apiVersion: kustomize.config.k8s.io/v1alpha1\nkind: Component\n";
     let patched = order("prod", &format!(", patches: [{{patch: \"{patch}\"}}]"));
     for (other, is_built, is_fixed) in [
         (order("prod", "") + &order("test", ""), true, true),
         (patched.clone() + &order("test", ""), true, false),
+        (patched.replace("[{patch:", "[{target: {kind: HelmRelease}, patch:"), false, true),
         (patched, false, false),
         (format!("# For kubectl patch.\n{patch}"), true, false),
+        (
+            format!("{component}patches: [{{target: {{kind: Deployment, name: web}}, patch: \"{patch}\"}}]\n"),
+            true,
+            false,
+        ),
     ] {
         let mut files = vec![("web/web.yaml".to_owned(), web.to_owned()), ("ops/other.yaml".to_owned(), other.clone())];
         files.extend(is_built.then(|| ("web/kustomization.yaml".to_owned(), "resources: [web.yaml]\n".to_owned())));

@@ -105,15 +105,6 @@ fn words_suit_the_manifest() {
 }
 
 #[test]
-fn what_a_patch_leaves_behind_is_one_error() {
-    let mut all = cases(&text("fixtures/rules/patch-without-effect.yaml")).into_iter();
-    let case = all.find(|case| case.name.starts_with("Recreate over a rolling update")).unwrap();
-    let report = lint(&case.files, &all_rules());
-    let errors = report.diagnostics.iter().filter(|one| one.severity == lameduck::finding::Severity::Error);
-    assert_eq!(errors.map(|one| one.rule.id).collect::<Vec<_>>(), ["patch-without-effect"]);
-}
-
-#[test]
 fn flux_needs_help_only_with_numbers_that_it_did_not_write() {
     let table = [("{}", true), ("{maxSurge: 1}", true), ("{maxSurge: 1, maxUnavailable: 0}", false)];
     for (rolling, expected) in table {

@@ -35,6 +35,9 @@ const ATTEMPTS: usize = 16;
 /// How many renderings a report may take that only names repairs.
 const FEW: usize = 16;
 
+/// With how many files of values outside of a chart.
+const FEW_OUTSIDE: usize = 2;
+
 impl Plan {
     /// Gives findings in charts their fixes. `renderings` are those in which they were found. Who is not `thorough` leaves
     /// some out where it would take long.
@@ -46,16 +49,19 @@ impl Plan {
     }
 
     /// The same, and the charts with the files of values that nothing names: no fix may break them either. Those outside
-    /// of a chart may be many for each of many, so that only who is `thorough` asks them.
+    /// of a chart may be many for each of many, so that who is not `thorough` does without the fixes then.
     fn with_witnesses(&self, thorough: bool) -> Self {
         let mut plan = self.clone();
         let is_named = |file: &PathBuf| self.runs.iter().any(|run| run.given.files.contains(file));
-        let outside = Outside::among(&self.ids.keys().filter(|_| thorough), &self.texts);
+        let outside = Outside::among(&self.ids.keys(), &self.texts);
         for planned in self.runs.iter().filter(|planned| planned.given.all_files().next().is_none()) {
-            let files =
-                planned.layout.environments().into_iter().chain(outside.of(&planned.layout.folder, &self.texts));
-            let files = files.filter(|file| !is_named(file));
-            plan.runs.extend(files.map(|file| Planned { given: Given::file(&file), ..planned.clone() }));
+            let mut outside = outside.of(&planned.layout.folder, &self.texts);
+            outside.retain(|file| !is_named(file));
+            let is_amended = !thorough && outside.len() > FEW_OUTSIDE;
+            let files = planned.layout.environments().into_iter().filter(|file| !is_named(file)).chain(outside);
+            plan.runs.extend(
+                files.map(|file| Planned { given: Given { is_amended, ..Given::file(&file) }, ..planned.clone() }),
+            );
         }
         plan
     }

@@ -175,7 +175,7 @@ fn sign_in(container: ContainerRef<'_>) -> Option<(Span, &'static str)> {
     let counts_one = |variable: &&EnvVar| {
         let name = variable.name.to_ascii_lowercase();
         let of = name.strip_suffix("_replicas").filter(|_| variable.value.as_deref() == Some("1"));
-        of.is_some_and(|of| own.name().replace('-', "_").contains(of))
+        of.is_some_and(|of| format!("_{}_", own.name().replace('-', "_")).contains(&format!("_{of}_")))
     };
     let told = || Some((own.env.iter().find(counts_one)?.place, "it is told that it is the only one"));
     sole.map(|(.., why)| (container.title(), *why)).or_else(gpu).or_else(told)

@@ -60,7 +60,7 @@ impl<'a> Image<'a> {
         let Some((registry, _)) = self.repository.split_once('/') else { return false };
         let host = registry.split(':').next().unwrap_or("");
         let local = ["localhost", "127.0.0.1", "kind-registry", "host.docker.internal", "host.minikube.internal"];
-        local.contains(&host) || host.ends_with(".localhost")
+        local.contains(&host) || host.ends_with(".localhost") || host.starts_with("k3d-")
     }
 
     /// Whether it is whatever was built last, and none of those that Docker Hub looks after.

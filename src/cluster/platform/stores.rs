@@ -337,7 +337,10 @@ fn mounted_elsewhere<'c>(
     let may_be_told = names(container, &mount.path)
         || has_settings(container, volumes)
         || container.env_from
-        || container.words().flatten().any(|word| word.contains("$(") || word.starts_with("--config") || word == "-f");
+        || container.words().flatten().any(|word| {
+            let flag = word.split('=').next().unwrap_or(word);
+            ["--config", "-f"].contains(&flag) || system.flags.iter().any(|known| known == flag)
+        });
     let variable = system.variables.first().map(String::as_str);
     (is_lasting && !may_be_told).then_some(Missed {
         volume,

@@ -187,7 +187,8 @@ impl Cluster<'_> {
                 && self.containers(workload).all(is_agent)
                 && self.template_of(workload).is_some_and(|template| is_plain(&template.spec))
         };
-        !self.is_on_trial(workload) && !self.can_wait(workload) && !collects() && !only_reports()
+        let is_scraped = || workload.object.name().ends_with("-exporter") && self.exposure_of(workload).is_none();
+        !self.is_on_trial(workload) && !self.can_wait(workload) && !collects() && !only_reports() && !is_scraped()
     }
 
     /// Why somebody relies on what a finding is about, if that is a workload or one of its containers.

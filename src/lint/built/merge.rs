@@ -28,11 +28,7 @@ impl Project<'_> {
             .iter()
             .chain(silenced)
             .filter(|diagnostic| diagnostic.built.is_none())
-            .flat_map(|Diagnostic { rule, finding, .. }| {
-                let places = finding.related.iter().map(|label| label.span).filter(|_| rule.group == Group::Input);
-                let places = places.chain([finding.span]).map(|place| (place.source, place.start));
-                places.flat_map(|place| rule.replaces.iter().map(move |rule| (place, *rule)))
-            })
+            .flat_map(|diagnostic| diagnostic.rule.replaces.iter().map(move |rule| (begin(diagnostic), *rule)))
             .collect();
         diagnostics.retain(|diagnostic| {
             diagnostic.built.is_none() || !replaced.contains(&(begin(diagnostic), diagnostic.rule.id))

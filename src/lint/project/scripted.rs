@@ -29,7 +29,9 @@ pub(super) fn settle(diagnostics: &mut [Diagnostic], repositories: &Repositories
         let Some(file) = files.get(place.source.0 as usize).copied().flatten() else { continue };
         let reason = done_instead(diagnostic, repositories, &file.source)
             .or_else(|| needs_one_object(repair, repositories, &file.source))
-            .or_else(|| looks_for_line(diagnostic, repositories, &file.source));
+            .or_else(|| {
+                looks_for_line(diagnostic, repositories, &file.source).filter(|_| !repair.changes.iter().all(is_added))
+            });
         let Some(reason) = reason else { continue };
         diagnostic.finding.repair = None;
         diagnostic.finding.help.iter_mut().for_each(|help| help.push_str(&reason));
@@ -40,8 +42,10 @@ fn done_instead(diagnostic: &Diagnostic, repositories: &Repositories, source: &S
     let name = diagnostic.object.as_ref()?.name.as_str();
     INSTEAD.iter().filter(|(rule, ..)| *rule == diagnostic.rule.id).find_map(|(_, wanted, does)| {
         let is_it = |line: &str| {
+            // Up to its first option a command says what it is about.
+            let head = line.split_once(wanted.first().unwrap_or(&"")).and_then(|(_, rest)| rest.split(" -").next());
             wanted.iter().all(|wanted| words(line).any(|word| word == *wanted))
-                && (line.contains('$') || words(line).any(|word| word == name))
+                && (head.is_some_and(|head| head.contains('$')) || words(line).any(|word| word == name))
         };
         Some(format!("; unless `{}` {does}", repositories.script_with(source.location(), is_it)?))
     })
@@ -49,18 +53,22 @@ fn done_instead(diagnostic: &Diagnostic, repositories: &Repositories, source: &S
 
 /// `kubectl set` and `kubectl rollout` fail at an object without pods, and `yq` writes to each one of a file.
 fn needs_one_object(repair: &Repair, repositories: &Repositories, source: &Source) -> Option<String> {
-    repair.changes.iter().find(|change| matches!(change, Change::Append { .. }))?;
-    let takes_it = |command: &str| {
-        let mut parts = command.split([' ', '\t', '=', '"', '\'']).filter(|word| !word.is_empty());
-        let is_for_pods = words(command).any(|word| matches!(word, "set" | "rollout"));
-        let is_for_all = words(command).any(|word| word == "yq") && !command.contains("select(");
-        (is_for_pods || is_for_all) && parts.any(|path| may_mean(path, source))
+    repair.changes.iter().find(|change| is_added(change))?;
+    let names_it = |text: &str| text.split([' ', '\t', '=', '"', '\'']).any(|path| may_mean(path, source));
+    let is_for_pods = |command: &str| {
+        let mut rest = command.split_whitespace().skip_while(|word| !matches!(*word, "set" | "rollout"));
+        rest.any(|word| word.starts_with("-f") || word.starts_with("--filename")) && names_it(command)
     };
-    let script = repositories.script_with(source.location(), |line| line.split(['|', ';', '&']).any(takes_it))?;
+    let is_for_all = |line: &str| {
+        let writes = |call: &str| call.contains('=') && !call.contains("select(") && names_it(call);
+        line.split_once("yq ").is_some_and(|(_, call)| writes(call.split("&&").next().unwrap_or(call)))
+    };
+    let takes_it = |line: &str| line.split(['|', ';', '&']).any(is_for_pods) || is_for_all(line);
+    let script = repositories.script_with(source.location(), takes_it)?;
     Some(format!("; in a file of its own: `{script}` takes this one for the workload alone"))
 }
 
-/// `sed` says nothing where it does not find a line any more.
+/// `sed` says nothing where it does not find a line any more. A pattern in place of the value finds any.
 fn looks_for_line(diagnostic: &Diagnostic, repositories: &Repositories, source: &Source) -> Option<String> {
     let finding = &diagnostic.finding;
     let said = [Some(&finding.message), finding.help.as_ref()];
@@ -70,12 +78,16 @@ fn looks_for_line(diagnostic: &Diagnostic, repositories: &Repositories, source: 
         let is_it = |line: &str| {
             let mut paths = line.split([' ', '\t', '"', '\'']).filter(|word| word.ends_with("ml")).peekable();
             words(line).any(|word| word == "sed")
-                && line.contains(&format!("{field}: "))
+                && line.split_once(&format!("{field}: ")).is_some_and(|(_, value)| !value.starts_with(['.', '[', '\\']))
                 && (paths.peek().is_none() || paths.any(|path| path.contains('*') || may_mean(path, source)))
         };
         let script = repositories.script_with(source.location(), is_it)?;
         Some(format!("; and see to it that `sed` in `{script}` still finds `{field}`"))
     })
+}
+
+fn is_added(change: &Change) -> bool {
+    matches!(change, Change::Append { .. })
 }
 
 fn words(line: &str) -> impl Iterator<Item = &str> {

@@ -2,14 +2,16 @@
 //! other is refused.
 
 use std::cell::LazyCell;
-use std::collections::BTreeSet;
+use std::collections::BTreeMap;
 
 use crate::cluster::is_patch;
 use crate::lint::File;
 use crate::lint::worlds::Worlds;
+use crate::lint::worlds::world::World;
 use crate::model::{Body, Object};
 use crate::report::Diagnostic;
 use crate::rule::Group;
+use crate::source::SourceId;
 
 /// Takes these fixes away. To spell a field or a value as it was meant is right with any patch.
 pub(super) fn settle(diagnostics: &mut [Diagnostic], worlds: &Worlds, files: &[Option<&File>]) {
@@ -18,7 +20,15 @@ pub(super) fn settle(diagnostics: &mut [Diagnostic], worlds: &Worlds, files: &[O
     let counts = |it: &&mut Diagnostic| it.finding.repair.is_some() && it.rule.group != Group::Input && !it.is_live;
     for Diagnostic { finding, object, .. } in diagnostics.iter_mut().filter(counts) {
         let Some(file) = files.get(finding.span.source.0 as usize).copied().flatten() else { continue };
-        let is_named = || object.as_ref().is_some_and(|it| by_files.contains(&(it.kind.as_str(), it.name.as_str())));
+        let is_named = || {
+            object.as_ref().is_some_and(|it| {
+                let namespaces = by_files.get(&(it.kind.as_str(), it.name.as_str()));
+                namespaces
+                    .into_iter()
+                    .flatten()
+                    .any(|own| own.is_empty() || it.namespace.is_empty() || *own == it.namespace)
+            })
+        };
         if by_orders.has(file.source.location()) || is_named() {
             finding.repair = None;
             finding.by_hand = Some("a patch that is not built here may change the same");
@@ -26,12 +36,39 @@ pub(super) fn settle(diagnostics: &mut [Diagnostic], worlds: &Worlds, files: &[O
     }
 }
 
-/// The kinds and names of patches that no build applies, or one whose base comes from elsewhere.
-fn named_by_strays<'f>(worlds: &Worlds, files: &[Option<&'f File>]) -> BTreeSet<(&'f str, &'f str)> {
-    let whole = worlds.built().filter(|world| world.rendering.open.is_empty());
-    let applied: BTreeSet<_> = whole.flat_map(|world| &world.rendering.inputs).collect();
-    let objects = files.iter().flatten().filter(|file| !applied.contains(&file.id)).flat_map(|file| &file.objects);
-    objects.filter(|object| is_patch(object) && may_collide(object)).map(|it| (it.kind.as_str(), it.name())).collect()
+/// The kinds and names that patches are for which no build applies to anything here, with their namespaces.
+fn named_by_strays<'f>(worlds: &Worlds, files: &[Option<&'f File>]) -> BTreeMap<(&'f str, &'f str), Vec<&'f str>> {
+    let mut users: BTreeMap<SourceId, Vec<&World>> = BTreeMap::new();
+    for world in worlds.built() {
+        world.rendering.inputs.iter().for_each(|input| users.entry(*input).or_default().push(world));
+    }
+    let mut named: BTreeMap<_, Vec<_>> = BTreeMap::new();
+    for file in files.iter().flatten() {
+        for (kind, name, namespace) in file.objects.iter().flat_map(targets) {
+            let has_it = |world: &&World| {
+                world.rendering.open.is_empty()
+                    || world.file.objects.iter().any(|it| it.kind.value == kind && it.name().contains(name))
+            };
+            if !users.get(&file.id).is_some_and(|users| users.iter().any(has_it)) {
+                named.entry((kind, name)).or_default().push(namespace);
+            }
+        }
+    }
+    named
+}
+
+/// What an object patches in a way that matters: by kind, name and namespace.
+fn targets(object: &Object) -> Vec<(&str, &str, &str)> {
+    match &object.body {
+        Body::Kustomization(kustomization) => {
+            let patches = kustomization.patches.iter().filter(|patch| patch.may_meet_a_fix());
+            patches.filter_map(|patch| Some((patch.kind.known()?.as_str(), patch.name.known()?.as_str(), ""))).collect()
+        }
+        _ if is_patch(object) && may_collide(object) => {
+            vec![(object.kind.as_str(), object.name(), object.namespace().unwrap_or(""))]
+        }
+        _ => Vec::new(),
+    }
 }
 
 /// Whether a patch writes what fixes write, or depend on.

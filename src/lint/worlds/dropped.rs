@@ -1,10 +1,7 @@
 //! What becomes of a field that the API does not know, by who applies it.
 
 use crate::finding::{Finding, Severity};
-use crate::model::{ArgoSync, DROPPED, Object, group_of, is_custom};
-
-/// Fields that nothing is valid without that has them.
-const REQUIRED: &[&str] = &["containerPort", "containers", "image", "mountPath", "port", "spec", "template"];
+use crate::model::{ArgoSync, DROPPED, Object, REQUIRED, group_of, is_custom};
 
 /// Flux reads objects of Kubernetes' own kinds by their types first, which loses the field, and applies all others on the
 /// server, which refuses it.
@@ -32,11 +29,10 @@ pub(in crate::lint) fn by_argo_cd(finding: &mut Finding, object: Option<&Object>
 
 fn drop_it(finding: &mut Finding, how: &str) {
     let Some((what, then)) = finding.message.split_once(DROPPED) else { return };
-    let help = finding.help.as_deref().unwrap_or("");
-    if REQUIRED.iter().any(|field| help.starts_with(&format!("write `{field}`"))) {
-        finding.message = format!("{what}without the field that is meant, the API server refuses the object");
+    if then.ends_with(REQUIRED) {
         return;
     }
+    let help = finding.help.as_deref().unwrap_or("");
     // Nothing is lost with what is only to be removed, and no request with what a pod may not do.
     let is_lost = !help.starts_with("remove") && !what.starts_with("`securityContext`");
     let most = if is_lost { Severity::Warning } else { Severity::Info };

@@ -1,6 +1,6 @@
 //! Keys that the API does not know where they stand, and what was meant by them.
 
-use super::{At, DROPPED, Fields, Reader, Schema, wording};
+use super::{At, DROPPED, Fields, REQUIRED, Reader, Schema, wording};
 use crate::model::fields::{Mapping, around_strings};
 use crate::model::placeholder;
 use crate::model::read::{Problem, ProblemKind};
@@ -38,6 +38,15 @@ impl Reader {
                         continue;
                     }
                 }
+                Some(Advice::Write("securityContext"))
+                    if entry.key == "podSecurityContext" && mapping.knows("image") =>
+                {
+                    Advice::Replace("move what it holds to `securityContext` of the pod")
+                }
+                // A second one of that name would take the place of the first, and Kustomize refuses both.
+                Some(Advice::Write(name)) if at.node.get(name).is_some() => {
+                    Advice::Replace("the field that it resembles is there, too: make one of the two")
+                }
                 Some(advice) => advice,
                 None => continue,
             };
@@ -66,10 +75,14 @@ impl Reader {
             }
             _ => DROPPED.to_owned(),
         };
-        let (kind, loss) = match advice {
-            Advice::Drop(_) => (ProblemKind::IdleField, ", and nothing is lost"),
-            _ => loss(advice.is_idle(mapping, entry.value)),
-        };
+        let (kind, loss) =
+            match advice {
+                Advice::Drop(_) => (ProblemKind::IdleField, ", and nothing is lost"),
+                Advice::Write(
+                    name @ ("containerPort" | "containers" | "image" | "mountPath" | "port" | "template"),
+                ) if at.node.get(name).is_none() => (ProblemKind::MisspelledField, REQUIRED),
+                _ => loss(advice.is_idle(mapping, entry.value)),
+            };
         let message = format!("{} has no field `{}`: {harm}{loss}", at.title(), entry.key);
         let quotes = wording::quotes(advice.name().into_iter().flat_map(|name| no_strings(name, entry.value)));
         let is_small = advice.name().is_some_and(|name| lacks_capital(name, entry.value));

@@ -1,5 +1,6 @@
 //! What Flux and Argo CD apply.
 
+use super::kustomization::patch;
 use crate::model::decode::Fields;
 use crate::model::fields::CUSTOM;
 use crate::model::{ArgoSync, Delivery, Field, Folder, Kept};
@@ -28,22 +29,8 @@ pub(super) fn flux(object: &Fields<'_, '_>) -> Delivery {
 
 /// Whether the patches or components of an order may change what fixes write, or depend on.
 fn patches_pods(order: &Fields<'_, '_>) -> bool {
-    const WORDS: &[&str] = &[
-        "Available",
-        "Grace",
-        "affinity",
-        "hostPort",
-        "lifecycle",
-        "limits",
-        "revisionHistoryLimit",
-        "strategy",
-        "Strategy",
-        "Unavailable",
-        "volumes",
-    ];
-    let mut patches = order.each("patches", &CUSTOM).into_iter().map(|patch| patch.text("patch"));
-    order.get("components").is_some()
-        || patches.any(|text| text.known().is_none_or(|text| WORDS.iter().any(|word| text.contains(word))))
+    let patches = order.each("patches", &CUSTOM);
+    !order.items("components").is_empty() || patches.iter().filter_map(patch).any(|patch| patch.may_meet_a_fix())
 }
 
 /// `spec.url` of a Flux `GitRepository`.

@@ -35,7 +35,7 @@ fn image(fields: &Fields<'_, '_>) -> SetImage {
     }
 }
 
-fn patch(fields: &Fields<'_, '_>) -> Option<InlinePatch> {
+pub(super) fn patch(fields: &Fields<'_, '_>) -> Option<InlinePatch> {
     let Field::Set(patch) = fields.text("patch") else { return None };
     let target = fields.fields("target", &CUSTOM);
     let text = |name| target.as_ref().map(|target| target.text(name)).unwrap_or_default();
