@@ -530,3 +530,14 @@ fn no_line_is_changed_that_sed_looks_for() {
         );
     }
 }
+
+#[test]
+fn arguments_may_go_to_the_init_of_a_dockerfile() {
+    let web = deployment("          image: registry.tide.net/site:1\n          args: [yarn, start]");
+    for (entrypoint, is_found) in [("ENTRYPOINT [\"/usr/bin/dumb-init\", \"--\"]", false), ("", true)] {
+        let recipe = format!("FROM node:22\nCOPY . .\n{entrypoint}\n");
+        let folder = project(&[("k8s/web.yaml", &web), ("k8s/service.yaml", SERVICE), ("Dockerfile", &recipe)]);
+        let said = run(&folder, &["--output-format", "concise", "--select", "package-manager-as-pid1"]).1;
+        assert_eq!(said.contains("[package-manager-as-pid1]"), is_found, "{said}");
+    }
+}

@@ -35,7 +35,7 @@ const ATTEMPTS: usize = 16;
 /// How many renderings a report may take that only names repairs.
 const FEW: usize = 16;
 
-/// With how many files of values outside of a chart.
+/// With how many files of values outside of a chart such a report renders it.
 const FEW_OUTSIDE: usize = 2;
 
 impl Plan {

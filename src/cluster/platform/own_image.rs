@@ -110,6 +110,16 @@ impl Cluster<'_> {
             && recipes.iter().all(|(path, _)| ends_bare(path))
     }
 
+    /// Whether a container's arguments may go to dumb-init, which signals all that it has started: it is the entrypoint of a
+    /// Dockerfile of the repository.
+    pub(super) fn may_start_by_dumb_init(&self, container: ContainerRef<'_>) -> bool {
+        let Some(repository) = self.repository(container).filter(|_| container.command.is_none()) else { return false };
+        recipes(&repository).iter().any(|(path, _)| {
+            let entrypoint = self.read(&repository, path).and_then(|text| hook::dockerfile(&text)?.entrypoint);
+            entrypoint.is_some_and(|call| call.words.first().is_some_and(|program| program.ends_with("dumb-init")))
+        })
+    }
+
     /// The Dockerfile of an image: the one that is called alike, or the only one where the project has one image.
     fn recipe_of<'r>(&self, image: &Image<'_>, repository: &'r Repository) -> Option<&'r str> {
         let recipes = recipes(repository);

@@ -340,7 +340,8 @@ impl Cluster<'_> {
         let name = first.rsplit('/').next().filter(|name| holds(&PACKAGE_MANAGERS, name))?;
         let told =
             process.entry.handles_signals || process.entry.pid1 == Pid1::Init || self.hook_may_stop(process.container);
-        (!told && !is_chore(name, rest)).then_some(name)
+        let is_behind_init = || process.starter.is_none() && self.may_start_by_dumb_init(process.container);
+        (!told && !is_chore(name, rest) && !is_behind_init()).then_some(name)
     }
 
     /// Whether a container goes on until it is killed, as process 1 never hears of SIGTERM: a shell in front of the program,

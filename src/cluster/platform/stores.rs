@@ -334,13 +334,14 @@ fn mounted_elsewhere<'c>(
     let own = system.own_volume.as_ref().filter(|own| own.is_in(image)).map(|own| &own.folder);
     let writes_to = system.begins_in.as_ref().or(own).or(system.folders.first())?;
     let is_lasting = volume.is_none_or(|volume| !matches!(volume.storage, Storage::Files | Storage::Temporary));
-    let may_be_told = names(container, &mount.path)
-        || has_settings(container, volumes)
-        || container.env_from
-        || container.words().flatten().any(|word| {
-            let flag = word.split('=').next().unwrap_or(word);
-            ["--config", "-f"].contains(&flag) || system.flags.iter().any(|known| known == flag)
-        });
+    let may_name_it = |word: &str| {
+        let flag = word.split('=').next().unwrap_or(word);
+        flag.starts_with("--config") || flag == "-f" || system.flags.iter().any(|known| known == flag)
+    };
+    let words = || container.words().flatten();
+    let has_options = words().any(may_name_it) || words().next().is_some_and(|first| first.starts_with("$("));
+    let may_be_told =
+        names(container, &mount.path) || has_settings(container, volumes) || container.env_from || has_options;
     let variable = system.variables.first().map(String::as_str);
     (is_lasting && !may_be_told).then_some(Missed {
         volume,

@@ -1,6 +1,5 @@
 //! What a selector that matches nothing was probably meant to match.
 
-use super::exposure::declares;
 use super::scope::agreement;
 use super::select::{Match, matches, meets};
 use crate::cluster::{Cluster, Distance, Of, WorkloadRef, budget};
@@ -109,11 +108,7 @@ impl Cluster<'_> {
                     let wanted = selector.labels.value(key).unwrap_or("");
                     let same_name = service.object.name() == workload.object.name();
                     let similar = match actual {
-                        Some(actual) => {
-                            resembles(wanted, actual)
-                                || is_slip_for(service.object, wanted, actual)
-                                || alone && is_short_slip(wanted, actual) && self.declares_ports_of(workload, service)
-                        }
+                        Some(actual) => resembles(wanted, actual) || is_slip_for(service.object, wanted, actual),
                         None => self.template_of(workload).is_some_and(|template| {
                             let mut values = template.labels.entries.iter().filter_map(|label| label.value.known());
                             values.any(|value| value == wanted)
@@ -128,12 +123,6 @@ impl Cluster<'_> {
                 }
             }
         })
-    }
-
-    /// Whether a workload has all ports that a Service sends to.
-    fn declares_ports_of(&self, workload: WorkloadRef<'_>, service: Of<'_, Service>) -> bool {
-        !service.ports.is_empty()
-            && service.ports.iter().all(|port| self.containers(workload).any(|it| declares(it, port)))
     }
 
     /// Whether a Service certainly selects no pod of these manifests, and nothing else is known to make some for it.

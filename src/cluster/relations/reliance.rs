@@ -176,7 +176,8 @@ impl Cluster<'_> {
                     && exposure.service.body.internal_traffic_policy.known().is_none_or(|policy| policy != "Local")
             }) && self.sign_of_owner(workload).or_else(|| self.sign_in_front(workload)).is_none()
         };
-        // Nobody can ask an agent without a port for anything, unless by a socket in a folder of the node. A priority says that it matters.
+        // Nobody can ask an agent without a port for anything, unless by a socket in a folder of the node. A priority
+        // says that it matters.
         let only_reports = || {
             let is_agent = |it: ContainerRef<'_>| it.ports.is_empty() && it.name().rsplit('-').next() == Some("agent");
             let is_plain = |spec: &PodSpec| {
@@ -187,7 +188,7 @@ impl Cluster<'_> {
                 && self.containers(workload).all(is_agent)
                 && self.template_of(workload).is_some_and(|template| is_plain(&template.spec))
         };
-        let is_scraped = || workload.object.name().ends_with("-exporter") && self.exposure_of(workload).is_none();
+        let is_scraped = || workload.object.name().ends_with("node-exporter") && self.exposure_of(workload).is_none();
         !self.is_on_trial(workload) && !self.can_wait(workload) && !collects() && !only_reports() && !is_scraped()
     }
 

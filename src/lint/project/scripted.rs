@@ -60,8 +60,12 @@ fn needs_one_object(repair: &Repair, repositories: &Repositories, source: &Sourc
         rest.any(|word| word.starts_with("-f") || word.starts_with("--filename")) && names_it(command)
     };
     let is_for_all = |line: &str| {
-        let writes = |call: &str| call.contains('=') && !call.contains("select(") && names_it(call);
-        line.split_once("yq ").is_some_and(|(_, call)| writes(call.split("&&").next().unwrap_or(call)))
+        let writes = |call: &str| {
+            call.split(' ').any(|word| word.contains('=') && !word.starts_with('-'))
+                && !call.contains("select(")
+                && names_it(call)
+        };
+        line.split_once("yq ").is_some_and(|(_, call)| writes(call.split(['&', ';']).next().unwrap_or(call)))
     };
     let takes_it = |line: &str| line.split(['|', ';', '&']).any(is_for_pods) || is_for_all(line);
     let script = repositories.script_with(source.location(), takes_it)?;

@@ -38,14 +38,8 @@ impl Reader {
                         continue;
                     }
                 }
-                Some(Advice::Write("securityContext"))
-                    if entry.key == "podSecurityContext" && mapping.knows("image") =>
-                {
+                Some(Advice::Write("securityContext")) if mapping.knows("image") && is_of_pods(entry.value) => {
                     Advice::Replace("move what it holds to `securityContext` of the pod")
-                }
-                // A second one of that name would take the place of the first, and Kustomize refuses both.
-                Some(Advice::Write(name)) if at.node.get(name).is_some() => {
-                    Advice::Replace("the field that it resembles is there, too: make one of the two")
                 }
                 Some(advice) => advice,
                 None => continue,
@@ -75,21 +69,23 @@ impl Reader {
             }
             _ => DROPPED.to_owned(),
         };
-        let (kind, loss) =
-            match advice {
-                Advice::Drop(_) => (ProblemKind::IdleField, ", and nothing is lost"),
-                Advice::Write(
-                    name @ ("containerPort" | "containers" | "image" | "mountPath" | "port" | "template"),
-                ) if at.node.get(name).is_none() => (ProblemKind::MisspelledField, REQUIRED),
-                _ => loss(advice.is_idle(mapping, entry.value)),
-            };
+        let (kind, loss) = match advice {
+            Advice::Drop(_) => (ProblemKind::IdleField, ", and nothing is lost"),
+            Advice::Write(name) if is_required(name, mapping) && at.node.get(name).is_none() => {
+                (ProblemKind::MisspelledField, REQUIRED)
+            }
+            _ => loss(advice.is_idle(mapping, entry.value)),
+        };
         let message = format!("{} has no field `{}`: {harm}{loss}", at.title(), entry.key);
         let quotes = wording::quotes(advice.name().into_iter().flat_map(|name| no_strings(name, entry.value)));
         let is_small = advice.name().is_some_and(|name| lacks_capital(name, entry.value));
         let capital = if is_small { ", and its value as the API spells it, with a capital letter" } else { "" };
         // Where it counts, the API server would refuse the object for these values.
         let repair = advice.repair(entry.key, at.node.text_span()).filter(|_| quotes.is_empty() && !is_small);
-        self.report(kind, entry.key_span, message, format!("{advice}{quotes}{capital}"), repair);
+        // A second one of a name would take the place of the first, and Kustomize refuses both.
+        let is_taken = matches!(advice, Advice::Write(name) if at.node.get(name).is_some());
+        let once = if is_taken { "; where the same file has that already, make one of the two" } else { "" };
+        self.report(kind, entry.key_span, message, format!("{advice}{quotes}{capital}{once}"), repair);
     }
 
     /// Says once what an object has beside its fields that resembles none: mostly settings of a program or a chart.
@@ -147,6 +143,17 @@ fn no_strings<'t>(name: &str, node: Node<'t>) -> Vec<Node<'t>> {
     };
     let is_none = |value: &Node<'_>| matches!(value.value(), Value::Bool(_) | Value::Int(_) | Value::Float(_));
     values.into_iter().filter(is_none).collect()
+}
+
+/// Whether no object is valid without a field. A port needs no name.
+fn is_required(name: &str, mapping: &Mapping) -> bool {
+    ["containerPort", "containers", "image", "mountPath", "port", "spec", "template"].contains(&name)
+        || name == "name" && !mapping.knows("protocol")
+}
+
+/// Whether a security context has fields that only a pod's has.
+fn is_of_pods(context: Node<'_>) -> bool {
+    ["fsGroup", "fsGroupChangePolicy", "supplementalGroups", "sysctls"].iter().any(|name| context.get(name).is_some())
 }
 
 /// Whether a field takes one of a few words, all of which begin with a capital letter, and a value does not.
