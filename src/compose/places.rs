@@ -44,7 +44,8 @@ impl Places {
     /// The place that decided a range of the text: that of the smallest piece around it. `None` outside of all pieces.
     pub fn resolve(&self, range: Range<u32>) -> Option<Span> {
         let inner = self.around(&range)?;
-        if (inner.start, inner.end) == (range.start, range.end) {
+        let is_whole = (inner.start, inner.end) == (range.start, range.end);
+        if is_whole && !self.is_decided_elsewhere(inner) {
             return Some(inner.place);
         }
         if range.is_empty() && !inner.verbatim {
@@ -67,6 +68,13 @@ impl Places {
             (Some(_), Some(value)) => value.place,
             _ => inner.place,
         })
+    }
+
+    /// Whether a piece is a mapping of a single key and a single value, which another place has decided.
+    fn is_decided_elsewhere(&self, piece: &Piece) -> bool {
+        let from = self.0.partition_point(|other| other.end <= piece.start);
+        matches!(self.0.get(from..from + 3), Some([key, value, mapping])
+            if mapping == piece && key.start == piece.start && value.end == piece.end && !piece.place.contains(value.place))
     }
 
     /// The pieces around a range, the smallest first: its value and the mappings and lists that this is in, up to one that
@@ -142,7 +150,7 @@ mod tests {
         let places = patched();
         assert_eq!(places.resolve(18..19), Some(Span::new(SourceId(1), 30, 31)));
         assert_eq!(places.resolve(0..4), Some(Span::new(SourceId(0), 50, 54)));
-        assert_eq!(places.resolve(8..19), Some(Span::new(SourceId(0), 58, 99)));
+        assert_eq!(places.resolve(8..19), Some(Span::new(SourceId(1), 20, 31)), "it is all that its mapping has");
         assert_eq!(places.resolve(0..30), None);
     }
 
