@@ -35,9 +35,13 @@ pub struct ArgoSync {
 }
 
 impl ArgoSync {
-    /// The annotation by which an object has options of its own.
+    /// Whether an object is applied on the server by one of some applications. Its own options win.
     /// Source: argo-cd `docs/user-guide/sync-options.md`, "Server-Side Apply".
-    pub(crate) const OPTIONS: &str = "argocd.argoproj.io/sync-options";
+    pub(crate) fn applies_on_server(syncs: &[Self], object: Option<&Object>) -> bool {
+        let options = object.and_then(|it| it.metadata.annotations.value("argocd.argoproj.io/sync-options"));
+        let asks = |wanted: &str| options.unwrap_or("").split(',').any(|option| option.trim() == wanted);
+        asks("ServerSideApply=true") || syncs.iter().any(|sync| sync.is_on_server) && !asks("ServerSideApply=false")
+    }
 }
 
 /// A folder of a repository.

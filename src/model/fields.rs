@@ -10,15 +10,21 @@ pub(super) struct Mapping {
     pub(super) elsewhere: &'static [(&'static Mapping, &'static str)],
     /// Fields that only other kinds have, and why this one does without.
     pub(super) of_others: &'static [(&'static str, &'static str)],
+    /// Those without which the API server refuses the object.
+    pub(super) required: &'static [&'static str],
 }
 
 impl Mapping {
     const fn new(legal: &'static [&'static str], elsewhere: &'static [(&'static Mapping, &'static str)]) -> Self {
-        Self { legal, elsewhere, of_others: &[] }
+        Self { legal, elsewhere, of_others: &[], required: &[] }
     }
 
     const fn without(self, of_others: &'static [(&'static str, &'static str)]) -> Self {
         Self { of_others, ..self }
+    }
+
+    const fn requiring(self, required: &'static [&'static str]) -> Self {
+        Self { required, ..self }
     }
 
     /// Whether the API knows a field of this name here.
@@ -38,7 +44,8 @@ pub(super) static CUSTOM: Mapping = Mapping::new(&[], &[]);
 pub(super) static OBJECT: Mapping = Mapping::new(
     &["apiVersion", "kind", "metadata", "spec", "status"],
     &[(&LABELLED, "`metadata`")],
-);
+)
+.requiring(&["metadata", "spec"]);
 /// What belongs into metadata.
 static LABELLED: Mapping = Mapping::new(&["annotations", "labels", "name", "namespace"], &[]);
 /// Where that belongs; a CronJob has it further below.
@@ -48,7 +55,8 @@ pub(super) static OF_WORKLOAD: Mapping = Mapping::new(
     &["backoffLimit", "completions", "parallelism", "podManagementPolicy", "replicas", "revisionHistoryLimit",
         "selector", "serviceName", "template", "ttlSecondsAfterFinished", "volumeClaimTemplates"],
     &[],
-);
+)
+.requiring(&["selector", "template"]);
 /// What the object that makes the pods says about their updates.
 pub(super) static OF_UPDATES: Mapping = Mapping::new(
     &["minReadySeconds", "paused", "progressDeadlineSeconds", "strategy", "updateStrategy"],
@@ -125,7 +133,8 @@ pub(super) static DEPLOYMENT: Mapping = Mapping::new(
     ("podManagementPolicy", ONLY_STATEFUL_SETS),
     ("serviceName", ONLY_STATEFUL_SETS),
     ("volumeClaimTemplates", ONLY_STATEFUL_SETS),
-]);
+])
+.requiring(&["selector", "template"]);
 pub(super) static DEPLOYMENT_STRATEGY: Mapping = Mapping::new(&["rollingUpdate", "type"], &[(&OF_WORKLOAD, "`spec`")]);
 pub(super) static DEPLOYMENT_ROLLING: Mapping = Mapping::new(
     &["maxSurge", "maxUnavailable"],
@@ -137,7 +146,8 @@ pub(super) static STATEFUL_SET: Mapping = Mapping::new(
         "revisionHistoryLimit", "selector", "serviceName", "template", "updateStrategy", "volumeClaimTemplates"],
     &[(&POD_SPEC, "`template.spec`"), (&AFFINITY, "`template.spec.affinity`")],
 )
-.without(&[("maxSurge", NEVER_SURGES), ("paused", ONLY_DEPLOYMENTS), ("progressDeadlineSeconds", ONLY_DEPLOYMENTS)]);
+.without(&[("maxSurge", NEVER_SURGES), ("paused", ONLY_DEPLOYMENTS), ("progressDeadlineSeconds", ONLY_DEPLOYMENTS)])
+.requiring(&["selector", "template"]);
 pub(super) static STATEFUL_SET_STRATEGY: Mapping = Mapping::new(&["rollingUpdate", "type"], &[(&OF_WORKLOAD, "`spec`")])
     .without(&[("maxSurge", NEVER_SURGES)]);
 pub(super) static STATEFUL_SET_ROLLING: Mapping = Mapping::new(
@@ -156,7 +166,8 @@ pub(super) static DAEMON_SET: Mapping = Mapping::new(
     ("replicas", "a DaemonSet runs one pod on each node"),
     ("serviceName", ONLY_STATEFUL_SETS),
     ("volumeClaimTemplates", ONLY_STATEFUL_SETS),
-]);
+])
+.requiring(&["selector", "template"]);
 pub(super) static DAEMON_SET_STRATEGY: Mapping = Mapping::new(&["rollingUpdate", "type"], &[(&OF_WORKLOAD, "`spec`")]);
 pub(super) static DAEMON_SET_ROLLING: Mapping = Mapping::new(
     &["maxSurge", "maxUnavailable"],
@@ -166,30 +177,36 @@ pub(super) static DAEMON_SET_ROLLING: Mapping = Mapping::new(
 pub(super) static REPLICA_SET: Mapping = Mapping::new(
     &["minReadySeconds", "replicas", "selector", "template"],
     &[(&POD_SPEC, "`template.spec`")],
-);
+)
+.requiring(&["selector", "template"]);
 pub(super) static REPLICATION_CONTROLLER: Mapping = Mapping::new(
     &["minReadySeconds", "replicas", "selector", "template"],
     &[(&POD_SPEC, "`template.spec`")],
-);
+)
+.requiring(&["template"]);
 pub(super) static JOB: Mapping = Mapping::new(
     &["activeDeadlineSeconds", "backoffLimit", "backoffLimitPerIndex", "completionMode", "completions", "managedBy",
         "manualSelector", "maxFailedIndexes", "parallelism", "podFailurePolicy", "podReplacementPolicy",
         "scheduling", "selector", "successPolicy", "suspend", "template", "ttlSecondsAfterFinished"],
     &[(&POD_SPEC, "`template.spec`")],
-);
+)
+.requiring(&["template"]);
 pub(super) static CRON_JOB: Mapping = Mapping::new(
     &["concurrencyPolicy", "failedJobsHistoryLimit", "jobTemplate", "schedule", "startingDeadlineSeconds",
         "successfulJobsHistoryLimit", "suspend", "timeZone"],
     &[(&JOB, "`jobTemplate.spec`"), (&POD_SPEC, "`jobTemplate.spec.template.spec`")],
-);
+)
+.requiring(&["jobTemplate", "schedule"]);
 pub(super) static JOB_TEMPLATE: Mapping = Mapping::new(
     &["metadata", "spec"],
     &[(&JOB, "its `spec`"), (&POD_SPEC, "`spec.template.spec`")],
-);
+)
+.requiring(&["spec"]);
 pub(super) static POD_TEMPLATE: Mapping = Mapping::new(
     &["metadata", "spec"],
     &[(&LABELLED, "its `metadata`"), (&POD_SPEC, "its `spec`"), (&CONTAINER, "an item of `spec.containers`")],
-);
+)
+.requiring(&["spec"]);
 pub(super) static POD_SPEC: Mapping = Mapping::new(
     &["activeDeadlineSeconds", "affinity", "automountServiceAccountToken", "containers", "dnsConfig", "dnsPolicy",
         "enableServiceLinks", "ephemeralContainers", "evictionResponders", "hostAliases", "hostIPC", "hostNetwork",
@@ -201,7 +218,8 @@ pub(super) static POD_SPEC: Mapping = Mapping::new(
         "topologySpreadConstraints", "volumes", "workloadRef"],
     &[(&LABELLED, "`metadata`"), (&CONTAINER, "an item of `containers`"), (&LIFECYCLE, "`lifecycle` of a container"),
         (&AFFINITY, "`affinity`"), (&OF_WORKLOAD, MAKER)],
-);
+)
+.requiring(&["containers"]);
 pub(super) static CONTAINER: Mapping = Mapping::new(
     &["args", "command", "env", "envFrom", "image", "imagePullPolicy", "lifecycle", "livenessProbe", "name", "ports",
         "readinessProbe", "resizePolicy", "resources", "restartPolicy", "restartPolicyRules", "securityContext",
@@ -210,7 +228,8 @@ pub(super) static CONTAINER: Mapping = Mapping::new(
     &[(&LIFECYCLE, "`lifecycle`"), (&POD_SPEC, "`spec` of the pod"),
         (&OF_WORKLOAD, MAKER),
         (&OF_UPDATES, MAKER)],
-);
+)
+.requiring(&["image", "name"]);
 pub(super) static RESOURCES: Mapping = Mapping::new(
     &["claims", "limits", "requests"],
     &[(&CONTAINER, "the container")],
@@ -231,11 +250,13 @@ pub(super) static POD_SECURITY_CONTEXT: Mapping = Mapping::new(
 pub(super) static CONTAINER_PORT: Mapping = Mapping::new(
     &["containerPort", "hostIP", "hostPort", "name", "protocol"],
     &[(&CONTAINER, "the container")],
-);
+)
+.requiring(&["containerPort"]);
 pub(super) static ENV_VAR: Mapping = Mapping::new(
     &["name", "value", "valueFrom"],
     &[(&ENV_SOURCE, "`valueFrom`"), (&CONTAINER, "the container")],
-);
+)
+.requiring(&["name"]);
 pub(super) static ENV_SOURCE: Mapping = Mapping::new(
     &["configMapKeyRef", "fieldRef", "fileKeyRef", "resourceFieldRef", "secretKeyRef"],
     &[],
@@ -257,10 +278,13 @@ pub(super) static EXEC: Mapping = Mapping::new(&["command"], &[(&PROBE, "the pro
 pub(super) static HTTP_GET: Mapping = Mapping::new(
     &["host", "httpHeaders", "path", "port", "protocol", "scheme"],
     &[(&PROBE, "the probe beside `httpGet`")],
-);
-pub(super) static HTTP_HEADER: Mapping = Mapping::new(&["name", "value"], &[]);
-pub(super) static TCP_SOCKET: Mapping = Mapping::new(&["host", "port"], &[(&PROBE, "the probe beside `tcpSocket`")]);
-pub(super) static GRPC: Mapping = Mapping::new(&["mode", "port", "service"], &[(&PROBE, "the probe beside `grpc`")]);
+)
+.requiring(&["port"]);
+pub(super) static HTTP_HEADER: Mapping = Mapping::new(&["name", "value"], &[]).requiring(&["name"]);
+pub(super) static TCP_SOCKET: Mapping = Mapping::new(&["host", "port"], &[(&PROBE, "the probe beside `tcpSocket`")])
+    .requiring(&["port"]);
+pub(super) static GRPC: Mapping = Mapping::new(&["mode", "port", "service"], &[(&PROBE, "the probe beside `grpc`")])
+    .requiring(&["port"]);
 pub(super) static SLEEP: Mapping = Mapping::new(&["seconds"], &[]);
 pub(super) static AFFINITY: Mapping = Mapping::new(
     &["nodeAffinity", "podAffinity", "podAntiAffinity"],
@@ -282,7 +306,8 @@ pub(super) static POD_AFFINITY: Mapping = Mapping::new(
 pub(super) static POD_AFFINITY_TERM: Mapping = Mapping::new(
     &["labelSelector", "matchLabelKeys", "mismatchLabelKeys", "namespaceSelector", "namespaces", "topologyKey"],
     &[(&LABEL_SELECTOR, "`labelSelector`")],
-);
+)
+.requiring(&["topologyKey"]);
 pub(super) static WEIGHTED_NODE_TERM: Mapping = Mapping::new(&["preference", "weight"], &[]);
 pub(super) static WEIGHTED_TERM: Mapping = Mapping::new(
     &["podAffinityTerm", "weight"],
@@ -292,7 +317,8 @@ pub(super) static SPREAD: Mapping = Mapping::new(
     &["labelSelector", "matchLabelKeys", "maxSkew", "minDomains", "nodeAffinityPolicy", "nodeTaintsPolicy",
         "topologyKey", "whenUnsatisfiable"],
     &[(&LABEL_SELECTOR, "`labelSelector`")],
-);
+)
+.requiring(&["maxSkew", "topologyKey", "whenUnsatisfiable"]);
 pub(super) static READINESS_GATE: Mapping = Mapping::new(&["conditionType"], &[]);
 pub(super) static POD_OS: Mapping = Mapping::new(&["name"], &[]);
 pub(super) static VOLUME: Mapping = Mapping::new(
@@ -301,15 +327,17 @@ pub(super) static VOLUME: Mapping = Mapping::new(
         "hostPath", "image", "iscsi", "name", "nfs", "persistentVolumeClaim", "photonPersistentDisk",
         "portworxVolume", "projected", "quobyte", "rbd", "scaleIO", "secret", "storageos", "vsphereVolume"],
     &[(&VOLUME_CLAIM, "`persistentVolumeClaim`")],
-);
+)
+.requiring(&["name"]);
 pub(super) static VOLUME_MOUNT: Mapping = Mapping::new(
     &["mountPath", "mountPropagation", "name", "readOnly", "recursiveReadOnly", "subPath", "subPathExpr"],
     &[(&CONTAINER, "the container")],
-);
+)
+.requiring(&["mountPath", "name"]);
 /// What a pod names in its namespace, such as a Secret.
 pub(super) static LOCAL_REFERENCE: Mapping = Mapping::new(&["name"], &[]);
 pub(super) static TOLERATION: Mapping = Mapping::new(&["effect", "key", "operator", "tolerationSeconds", "value"], &[]);
-pub(super) static VOLUME_CLAIM: Mapping = Mapping::new(&["claimName", "readOnly"], &[]);
+pub(super) static VOLUME_CLAIM: Mapping = Mapping::new(&["claimName", "readOnly"], &[]).requiring(&["claimName"]);
 pub(super) static EMPTY_DIR: Mapping = Mapping::new(&["medium", "mode", "sizeLimit"], &[]);
 pub(super) static SERVICE: Mapping = Mapping::new(
     &["allocateLoadBalancerNodePorts", "clusterIP", "clusterIPs", "externalIPs", "externalName",
@@ -322,7 +350,8 @@ pub(super) static SERVICE: Mapping = Mapping::new(
 pub(super) static SERVICE_PORT: Mapping = Mapping::new(
     &["appProtocol", "name", "nodePort", "port", "protocol", "targetPort"],
     &[(&SERVICE, "`spec`")],
-);
+)
+.requiring(&["port"]);
 pub(super) static BUDGET: Mapping = Mapping::new(
     &["maxUnavailable", "minAvailable", "selector", "unhealthyPodEvictionPolicy"],
     &[(&LABEL_SELECTOR, "`selector`")],
@@ -330,13 +359,16 @@ pub(super) static BUDGET: Mapping = Mapping::new(
 pub(super) static AUTOSCALER: Mapping = Mapping::new(
     &["behavior", "maxReplicas", "metrics", "minReplicas", "scaleTargetRef", "targetCPUUtilizationPercentage"],
     &[],
-);
-pub(super) static SCALE_TARGET: Mapping = Mapping::new(&["apiVersion", "kind", "name"], &[]);
+)
+.requiring(&["maxReplicas", "scaleTargetRef"]);
+pub(super) static SCALE_TARGET: Mapping = Mapping::new(&["apiVersion", "kind", "name"], &[])
+    .requiring(&["kind", "name"]);
 pub(super) static CLAIM: Mapping = Mapping::new(
     &["accessModes", "dataSource", "dataSourceRef", "resources", "selector", "storageClassName",
         "volumeAttributesClassName", "volumeMode", "volumeName"],
     &[],
-);
+)
+.requiring(&["accessModes", "resources"]);
 pub(super) static INGRESS: Mapping = Mapping::new(
     &["backend", "defaultBackend", "ingressClassName", "rules", "tls"],
     &[],
@@ -345,5 +377,5 @@ pub(super) static INGRESS_RULE: Mapping = Mapping::new(&["host", "http"], &[]);
 pub(super) static INGRESS_HTTP: Mapping = Mapping::new(&["paths"], &[]);
 pub(super) static INGRESS_PATH: Mapping = Mapping::new(&["backend", "path", "pathType"], &[]);
 pub(super) static INGRESS_BACKEND: Mapping = Mapping::new(&["resource", "service", "serviceName", "servicePort"], &[]);
-pub(super) static INGRESS_SERVICE: Mapping = Mapping::new(&["name", "port"], &[]);
+pub(super) static INGRESS_SERVICE: Mapping = Mapping::new(&["name", "port"], &[]).requiring(&["name", "port"]);
 pub(super) static INGRESS_PORT: Mapping = Mapping::new(&["name", "number"], &[]);

@@ -181,7 +181,7 @@ fn keys_that_resemble_a_field_are_misspelled() {
     );
     check(
         "apiVersion: policy/v1\nkind: PodDisruptionBudget\nmetdata: {}\nspec: {minAvailible: 1}\n",
-        "?3:1 `PodDisruptionBudget` has no field `metdata` / write `metadata`
+        "?3:1 `PodDisruptionBudget` has no field `metdata`, and the one that is meant is required / write `metadata`
          ?4:8 `spec` has no field `minAvailible` / write `minAvailable`",
     );
 }

@@ -44,11 +44,7 @@ impl Cluster<'_> {
             return Some(ServerSideApplier::Flux);
         }
         let on_server: Vec<&ArgoSync> = self.syncs_of(workload).iter().filter(|sync| sync.is_on_server).collect();
-        let options = workload.object.metadata.annotations.value(ArgoSync::OPTIONS).unwrap_or("");
-        let asks = |wanted: &str| options.split(',').any(|option| option.trim() == wanted);
-        // An object's own options win.
-        let is_asked = asks("ServerSideApply=true") || !on_server.is_empty() && !asks("ServerSideApply=false");
-        is_asked.then(|| ServerSideApplier::ArgoCd {
+        ArgoSync::applies_on_server(self.syncs_of(workload), Some(workload.object)).then(|| ServerSideApplier::ArgoCd {
             // Which of them has the workload is not always written.
             ignores_replicas: on_server.iter().all(|sync| ignores_replicas(sync, workload)),
             respects_ignored: on_server.iter().all(|sync| sync.respects),

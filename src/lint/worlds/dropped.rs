@@ -19,10 +19,7 @@ pub(in crate::lint) fn by_flux(finding: &mut Finding, object: Option<&Object>) {
 /// that have the object.
 /// Source: <https://github.com/argoproj/argo-cd/issues/16817>
 pub(in crate::lint) fn by_argo_cd(finding: &mut Finding, object: Option<&Object>, syncs: &[ArgoSync]) {
-    let options = object.and_then(|object| object.metadata.annotations.value(ArgoSync::OPTIONS));
-    let is_on_server =
-        options.is_some_and(|it| it.contains("ServerSideApply=true")) || syncs.iter().any(|it| it.is_on_server);
-    if !syncs.is_empty() && !is_on_server {
+    if !syncs.is_empty() && !ArgoSync::applies_on_server(syncs, object) {
         drop_it(finding, "Argo CD applies the rest without it");
     }
 }

@@ -23,7 +23,9 @@ impl Reader {
         let mut misplaced: Vec<(String, Vec<(Entry<'_>, Advice)>)> = Vec::new();
         for entry in at.node.entries().filter(|entry| !mapping.knows(entry.key)) {
             let advice = match spelling::advice(entry.key, mapping, inner) {
-                Some(Advice::Move(place, _)) if has_below(at.node, &place, entry.key) => {
+                Some(Advice::Move(place, _))
+                    if below(at.node, &place).is_some_and(|it| it.get(entry.key).is_some()) =>
+                {
                     Advice::Remove("it is written where it belongs, too")
                 }
                 Some(Advice::Move(place, home)) => {
@@ -55,7 +57,9 @@ impl Reader {
                     let entries: Vec<Entry<'_>> = several.iter().map(|(entry, _)| *entry).collect();
                     let quotes =
                         wording::quotes(several.iter().flat_map(|(entry, _)| no_strings(entry.key, entry.value)));
-                    self.unknown(at, &entries, format!("move them to {place}{quotes}"), is_idle);
+                    let is_required = several.iter().any(|(_, advice)| is_missed(advice, mapping, at.node));
+                    let loss = if is_required { (ProblemKind::MisspelledField, REQUIRED) } else { loss(is_idle) };
+                    self.unknown(at, &entries, format!("move them to {place}{quotes}"), loss);
                 }
             }
         }
@@ -71,9 +75,7 @@ impl Reader {
         };
         let (kind, loss) = match advice {
             Advice::Drop(_) => (ProblemKind::IdleField, ", and nothing is lost"),
-            Advice::Write(name) if is_required(name, mapping) && at.node.get(name).is_none() => {
-                (ProblemKind::MisspelledField, REQUIRED)
-            }
+            _ if is_missed(advice, mapping, at.node) => (ProblemKind::MisspelledField, REQUIRED),
             _ => loss(advice.is_idle(mapping, entry.value)),
         };
         let message = format!("{} has no field `{}`: {harm}{loss}", at.title(), entry.key);
@@ -90,16 +92,15 @@ impl Reader {
 
     /// Says once what an object has beside its fields that resembles none: mostly settings of a program or a chart.
     pub(in crate::model) fn strange(&self, at: At<'_>, entries: &[Entry<'_>]) {
-        self.unknown(at, entries, "remove it, or move it to the file that it is meant for".to_owned(), false);
+        self.unknown(at, entries, "remove it, or move it to the file that it is meant for".to_owned(), loss(false));
     }
 
     /// Says of several fields in one that there are none of these names.
-    fn unknown(&self, at: At<'_>, entries: &[Entry<'_>], help: String, is_idle: bool) {
+    fn unknown(&self, at: At<'_>, entries: &[Entry<'_>], help: String, (kind, loss): (ProblemKind, &str)) {
         const NAMED: usize = 3;
         let Some(first) = entries.first() else { return };
         let names: Vec<String> = entries.iter().take(NAMED).map(|entry| format!("`{}`", entry.key)).collect();
         let more = if entries.len() > NAMED { ", ..." } else { "" };
-        let (kind, loss) = loss(is_idle);
         let message = format!("{} has no field {}{more}: {DROPPED}{loss}", at.title(), names.join(", "));
         self.report(kind, first.key_span, message, help, None);
     }
@@ -145,11 +146,22 @@ fn no_strings<'t>(name: &str, node: Node<'t>) -> Vec<Node<'t>> {
     values.into_iter().filter(is_none).collect()
 }
 
-/// Whether no object is valid without a field. A port needs no name.
-fn is_required(name: &str, mapping: &Mapping) -> bool {
-    ["containerPort", "containers", "image", "mountPath", "port", "spec", "template"].contains(&name)
-        || name == "name" && !mapping.knows("protocol")
+/// Whether the field that a key of a node was meant to be is required, and not written where it belongs.
+fn is_missed(advice: &Advice, mapping: &Mapping, node: Node<'_>) -> bool {
+    match advice {
+        Advice::Write("spec") if node.get("kind").is_some_and(|it| it.value.value() == Value::Str(BUDGET)) => false,
+        Advice::Write(name) => mapping.required.contains(name) && node.get(name).is_none(),
+        Advice::Move(place, (home, name)) => {
+            let list = place.strip_prefix("an item of ").and_then(|list| below(node, list.split(',').next()?));
+            let has_it = |list: Node<'_>| list.items().all(|item| item.get(name).is_some());
+            home.required.contains(name) && !list.is_some_and(has_it)
+        }
+        _ => false,
+    }
 }
+
+/// The kind that is valid without a `spec`.
+const BUDGET: &str = "PodDisruptionBudget";
 
 /// Whether a security context has fields that only a pod's has.
 fn is_of_pods(context: Node<'_>) -> bool {
@@ -167,10 +179,9 @@ fn lacks_capital(name: &str, node: Node<'_>) -> bool {
 /// Says of a field who has the same where it belongs, too, if anybody has.
 pub(in crate::model) type Said<'s> = &'s dyn Fn(&Entry<'_>) -> Option<&'static str>;
 
-/// Whether a mapping has a key at a place below it, named as in "`template.spec`".
-fn has_below(node: Node<'_>, place: &str, key: &str) -> bool {
-    let mut path = place.trim_matches('`').split('.');
-    path.try_fold(node, |node, part| Some(node.get(part)?.value)).is_some_and(|below| below.get(key).is_some())
+/// What a mapping has at a place below it, named as in "`template.spec`".
+fn below<'t>(node: Node<'t>, place: &str) -> Option<Node<'t>> {
+    place.trim_matches('`').split('.').try_fold(node, |node, part| Some(node.get(part)?.value))
 }
 
 /// Where a list or a mapping belongs that has become a key of a map of strings; `None` for what is none.
