@@ -93,13 +93,16 @@ fn files(folder: &Path) -> impl Iterator<Item = PathBuf> {
         let files = entries(&folder.join(place), if DEEP.contains(place) { DEPTH } else { 0 });
         files.into_iter().map(|file| file.path()).filter(move |file| {
             let name = file.file_name().unwrap_or_default().to_string_lossy();
-            is_document(file)
-                || ENDINGS.iter().any(|ending| name.ends_with(ending))
-                || BEGINNINGS.iter().any(|beginning| name.starts_with(beginning))
-                || are_pipelines && name.ends_with("ml")
-                || is_script(&name)
+            is_document(file) || is_of_tasks(&name) || are_pipelines && name.ends_with("ml")
         })
     })
+}
+
+/// Whether a file is a script or a pipeline by its name, wherever it is.
+pub(super) fn is_of_tasks(name: &str) -> bool {
+    ENDINGS.iter().any(|ending| name.ends_with(ending))
+        || BEGINNINGS.iter().any(|beginning| name.starts_with(beginning))
+        || is_script(name)
 }
 
 fn is_document(file: &Path) -> bool {
@@ -143,14 +146,14 @@ pub(super) fn played_in(folder: &Path) -> Named {
 pub(super) fn player_of(manifest: &Path, played: &dyn Fn(&Path) -> Named) -> Option<String> {
     let top = context_of(manifest.parent()?)?;
     let location = slashes(manifest);
-    let is_it = |path: &str| may_lead_to(path, &location);
+    let naming = |named: Named| named.iter().find(|(_, path)| may_lead_to(path, &location)).map(|it| it.0.clone());
     let by_itself = LazyCell::new(|| {
         let text = read(manifest)?;
         let mut heading = text.lines().take_while(|line| line.is_empty() || line.starts_with(['#', '-']));
         let marks = [&["Created with podman-"], PLAYS].concat();
         heading.any(|line| marks.iter().any(|mark| line.contains(mark))).then(|| manifest.to_owned())
     });
-    let player = nearest(manifest, &top, |folder| by_itself.clone().or_else(|| naming(&played(folder), is_it)))?;
+    let player = nearest(manifest, &top, |folder| by_itself.clone().or_else(|| naming(played(folder))))?;
     (!is_applied(manifest)).then_some(player)
 }
 
@@ -190,11 +193,6 @@ pub(super) fn stopper_in(folder: &Path) -> Option<PathBuf> {
 /// The nearest such file above a manifest, by its path in the project. `stopper` tells what [`stopper_in`] does.
 pub(super) fn stopper_of(manifest: &Path, stopper: &dyn Fn(&Path) -> Option<PathBuf>) -> Option<String> {
     nearest(manifest, &context_of(manifest.parent()?)?, stopper)
-}
-
-/// The first file that names a manifest.
-fn naming(named: &Named, is_it: impl Fn(&str) -> bool) -> Option<PathBuf> {
-    named.iter().find(|(_, path)| is_it(path)).map(|(file, _)| file.clone())
 }
 
 /// The file that the nearest folder above a manifest has for it, by its path in the project.

@@ -284,6 +284,11 @@ impl<'c> Rendered<'c> {
         self.now.borrow().1.clone()
     }
 
+    /// The files that have a say in them.
+    pub(super) fn files(&self) -> BTreeSet<PathBuf> {
+        self.now.borrow().0.files()
+    }
+
     /// Gives findings in charts their fixes.
     pub(super) fn fix(&self, report: &mut Report, thorough: bool) {
         let now = self.now.borrow();

@@ -1,11 +1,14 @@
 //! `--fix` and `--diff`: what is found is repaired, or shown as it would be.
 
+mod unseen;
+
 use std::collections::{BTreeMap, BTreeSet};
 use std::io::{self, Write};
 use std::path::Path;
 
 use similar::{Algorithm, ChangeTag, TextDiff};
 
+use self::unseen::Unseen;
 use super::args::Check;
 use super::charts::Rendered;
 use super::discover::{Input, Origin};
@@ -49,9 +52,12 @@ impl Fixing<'_> {
         self.refuse_pipes()?;
         let least = if self.options.unsafe_fixes { Applicability::Unsafe } else { Applicability::Safe };
         let mut left = Vec::new();
-        let report = self.keep_to_what_was_asked_for(report, &mut left);
-        let mut outcome =
-            fix::in_rounds(report, least, |texts| self.keep_to_what_was_asked_for(self.lint_again(texts), &mut left));
+        let mut unseen = Unseen::new(self.charts.files());
+        let mut sift = |mut report: Report| {
+            unseen.settle(&mut report);
+            self.keep_to_what_was_asked_for(report, &mut left)
+        };
+        let mut outcome = fix::in_rounds(sift(report), least, |texts| sift(self.lint_again(texts)));
         say_what_is_left(&left, least);
         outcome.report.diagnostics.append(&mut left);
         outcome.report.sort();

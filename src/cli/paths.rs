@@ -48,6 +48,16 @@ pub(super) fn context_of(folder: &Path) -> Option<PathBuf> {
     repository_of(folder).map(Path::to_owned).or_else(|| project_of(folder))
 }
 
+/// What a file or a folder is called.
+pub(super) fn name_of(path: &Path) -> String {
+    path.file_name().unwrap_or_default().to_string_lossy().into_owned()
+}
+
+/// With how many folders two paths begin alike.
+pub(super) fn in_common(one: &Path, other: &Path) -> usize {
+    one.components().zip(other.components()).take_while(|(one, other)| one == other).count()
+}
+
 /// The top folder of the repository that a path is in.
 pub(super) fn repository_of(path: &Path) -> Option<&Path> {
     path.ancestors().find(|folder| is_repository(folder))

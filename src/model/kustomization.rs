@@ -57,23 +57,29 @@ pub struct InlinePatch {
 }
 
 impl InlinePatch {
-    /// Whether it may change what fixes write, or depend on: how pods stop, where they run, or how many may go.
+    /// Whether it may change what fixes write, or depend on.
     pub(crate) fn may_meet_a_fix(&self) -> bool {
-        const WORDS: &[&str] = &[
-            "Available",
-            "Grace",
-            "Strategy",
-            "Unavailable",
-            "affinity",
-            "gpu",
-            "hostPort",
-            "lifecycle",
-            "revisionHistoryLimit",
-            "strategy",
-            "volumes",
-        ];
         let is_for_orders =
             self.kind.known().is_some_and(|kind| ["HelmRelease", "Kustomization"].contains(&kind.as_str()));
-        !is_for_orders && WORDS.iter().any(|word| self.patch.contains(word))
+        !is_for_orders && may_meet_a_fix(&self.patch)
     }
+}
+
+/// Whether a patch, or values of a chart, may be about how pods stop, where they run, or how many may go.
+pub(crate) fn may_meet_a_fix(text: &str) -> bool {
+    const WORDS: &[&str] = &[
+        "affinity",
+        "available",
+        "gpu",
+        "grace",
+        "hostport",
+        "lifecycle",
+        "persistence",
+        "prestop",
+        "revisionhistorylimit",
+        "strategy",
+        "volumes",
+    ];
+    let text = text.to_ascii_lowercase();
+    WORDS.iter().any(|word| text.contains(word))
 }

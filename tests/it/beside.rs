@@ -541,3 +541,35 @@ fn arguments_may_go_to_the_init_of_a_dockerfile() {
         assert_eq!(said.contains("[package-manager-as-pid1]"), is_found, "{said}");
     }
 }
+
+#[test]
+fn no_fix_meets_what_only_another_program_applies() {
+    let web = deployment("          image: registry.tide.net/tide:1");
+    let patches = "kustomize:\n  patches:\n  - target: {kind: Deployment, name: tide}\n    patch: lifecycle\n";
+    let policy = "apiVersion: kyverno.io/v1\nspec:\n  generate:\n    kind: PodDisruptionBudget\n";
+    for (rule, file, text, is_fixed) in [
+        ("missing-prestop-delay", "k8s/.argocd-source.yaml", patches.to_owned(), false),
+        ("missing-prestop-delay", "k8s/.argocd-source.yaml", patches.replace("tide", "chat"), true),
+        ("missing-prestop-delay", "k8s/.argocd-source.yaml", patches.replace("lifecycle", "image"), true),
+        ("missing-prestop-delay", "prod/kustomization.yaml.tpl", patches.to_owned(), false),
+        ("missing-prestop-delay", "apps/tide.yaml", format!("revision: {{{{ .Values.at }}}}\n{patches}"), false),
+        ("missing-pdb", "policy.yaml", policy.to_owned(), false),
+        ("missing-prestop-delay", "policy.yaml", policy.to_owned(), true),
+    ] {
+        let folder = project(&[("k8s/web.yaml", &web), ("k8s/service.yaml", SERVICE), (file, &text)]);
+        let (_, left, said) = run(&folder, &["--select", rule, "--fix", "--unsafe-fixes"]);
+        assert_eq!((said.contains("fixed 1 finding"), left.contains(file)), (is_fixed, !is_fixed), "{text}{left}");
+    }
+}
+
+#[test]
+fn no_fix_gets_in_the_way_of_what_a_script_does_itself() {
+    let web = deployment("          image: registry.tide.net/tide:1");
+    let paused = web.replacen("\nspec:\n", "\nspec:\n  paused: true\n", 1);
+    let is_fixed = |script: &str| {
+        let folder = project(&[("k8s/web.yaml", &paused), ("k8s/service.yaml", SERVICE), ("deploy.sh", script)]);
+        run(&folder, &["--select", "rollout-paused", "--diff", "--unsafe-fixes"]).1.contains("-  paused: true")
+    };
+    assert!(is_fixed("kubectl rollout resume deploy/chat\n"));
+    assert!(!is_fixed("kubectl rollout resume deploy/tide\n"));
+}

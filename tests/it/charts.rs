@@ -552,14 +552,61 @@ fn no_fix_writes_a_key_twice_into_a_template_of_several_objects() {
     assert_eq!(diff.matches("+        lifecycle:").count(), 1, "{diff}");
 }
 
+/// The lines of a container that print the hooks of the values.
+const HOOK: &str = "{{- with .Values.lifecycle }}\nlifecycle: {{- toYaml . | nindent 10 }}\n{{- end }}";
+
+/// `WEB` with more lines in its container.
+fn web_with(lines: &str) -> String {
+    let plain = "spec: {containers: [{name: web, image: example/web:1, ports: [{containerPort: 80}]}]}";
+    let container =
+        format!("\nimage: example/web:1\nports: [{{containerPort: 80}}]\n{lines}").replace('\n', "\n        ");
+    WEB.replace(plain, &format!("spec:\n      containers:\n      - name: web{container}"))
+}
+
+#[test]
+fn no_fix_writes_where_a_template_prints_with_other_values() {
+    let Some((chart, write)) = begin_chart("") else { return };
+    let hidden = "{{- if eq .Release.Name \"hub\" }}\nKEY:\n  postStart: {exec: {command: [/join]}}\n{{- end }}";
+    write("templates/web.yaml", &web_with(&hidden.replace("KEY", "resources")));
+    assert!(diff(chart.path(), "missing-prestop-delay").contains("+        lifecycle:"));
+    write("templates/web.yaml", &web_with(&hidden.replace("KEY", "lifecycle")));
+    assert_eq!(diff(chart.path(), "missing-prestop-delay"), "", "one release would have the key twice");
+    let budget = "apiVersion: policy/v1\nkind: PodDisruptionBudget\nmetadata:\n  name: web\nspec:\n  \
+                  maxUnavailable: {{ .Values.away }}\n  selector:\n    matchLabels: {app: web}\n";
+    write("templates/budget.yaml", budget);
+    assert_eq!(report(chart.path(), &["--select", "pdb-no-budget"])["diagnostics"][0]["rule"], "pdb-no-budget");
+    assert!(!diff(chart.path(), "pdb-no-budget").contains("1 {{"));
+}
+
+#[test]
+fn no_fix_breaks_values_that_another_program_gives() {
+    let Some((project, write)) = begin_chart("charts/web") else { return };
+    std::fs::create_dir(project.path().join(".git")).unwrap();
+    write("charts/web/templates/web.yaml", &web_with(HOOK));
+    write("charts/web/values.yaml", "lifecycle: {}\n");
+    let of_registry = release("  values: {KEY: {}}\n")
+        .replace("chart: {spec: {chart: charts/web,", "chart:\n    spec:\n      chart: web\n#");
+    for (file, text) in [
+        ("Makefile", "all:\n\thelm upgrade shop charts/web \\\n --set KEY.exec=x\n"),
+        (
+            "main.tf",
+            "resource \"helm_release\" \"a\" {\n  chart = \"${path.module}/charts/web\"\n  set { name = \"KEY\" }\n}\n",
+        ),
+        ("skaffold.yaml", "releases:\n  - chartPath: charts/web\n    setValues: {KEY: 5}\n"),
+        ("charts/web/fleet.yaml", "helm: {values: {KEY: {}}}\n"),
+        ("release.yaml", &of_registry),
+    ] {
+        write(file, &text.replace("KEY", "lifecycle"));
+        assert_eq!(diff(project.path(), "missing-prestop-delay"), "", "{file}");
+        write(file, &text.replace("KEY", "image"));
+        assert!(diff(project.path(), "missing-prestop-delay").contains("seconds: 10"), "{file}");
+    }
+}
+
 #[test]
 fn no_fix_breaks_values_that_nothing_names() {
     let Some((chart, write)) = begin_chart("") else { return };
-    let hooked = "spec:\n      containers:\n      - name: web\n        image: example/web:1\n        \
-                  ports: [{containerPort: 80}]\n        {{- with .Values.lifecycle }}\n        \
-                  lifecycle: {{- toYaml . | nindent 10 }}\n        {{- end }}";
-    let plain = "spec: {containers: [{name: web, image: example/web:1, ports: [{containerPort: 80}]}]}";
-    write("templates/web.yaml", &WEB.replace(plain, hooked));
+    write("templates/web.yaml", &web_with(HOOK));
     write("values.yaml", "lifecycle: {}\n");
     assert!(diff(chart.path(), "missing-prestop-delay").contains("seconds: 10"));
     write("values-prod.yaml", "lifecycle: {preStop: {exec: {command: [sleep, \"15\"]}}}\n");
@@ -571,11 +618,7 @@ fn no_fix_breaks_values_that_nothing_names() {
 #[test]
 fn no_fix_breaks_values_outside_of_the_chart() {
     let Some((project, write)) = begin_chart("charts/web") else { return };
-    let hooked = "spec:\n      containers:\n      - name: web\n        image: example/web:1\n        \
-                  ports: [{containerPort: 80}]\n        {{- with .Values.lifecycle }}\n        \
-                  lifecycle: {{- toYaml . | nindent 10 }}\n        {{- end }}";
-    let plain = "spec: {containers: [{name: web, image: example/web:1, ports: [{containerPort: 80}]}]}";
-    write("charts/web/templates/web.yaml", &WEB.replace(plain, hooked));
+    write("charts/web/templates/web.yaml", &web_with(HOOK));
     write("charts/web/values.yaml", "lifecycle: {}\n");
     let hook = "lifecycle: {preStop: {exec: {command: [sleep, \"15\"]}}}\n";
     std::fs::create_dir_all(project.path().join("envs/prod")).unwrap();

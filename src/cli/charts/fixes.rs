@@ -57,10 +57,10 @@ impl Plan {
         for planned in self.runs.iter().filter(|planned| planned.given.all_files().next().is_none()) {
             let mut outside = outside.of(&planned.layout.folder, &self.texts);
             outside.retain(|file| !is_named(file));
-            let is_amended = !thorough && outside.len() > FEW_OUTSIDE;
+            let is_untried = !thorough && outside.len() > FEW_OUTSIDE;
             let files = planned.layout.environments().into_iter().filter(|file| !is_named(file)).chain(outside);
             plan.runs.extend(
-                files.map(|file| Planned { given: Given { is_amended, ..Given::file(&file) }, ..planned.clone() }),
+                files.map(|file| Planned { given: Given { is_untried, ..Given::file(&file) }, ..planned.clone() }),
             );
         }
         plan
@@ -87,8 +87,12 @@ impl Plan {
             let runs: Vec<usize> =
                 (0..).zip(&self.runs).filter(|(_, run)| run.reads(&recipe)).map(|(run, _)| run).collect();
             // What is not rendered cannot be compared.
-            let mut given = runs.iter().filter_map(|run| self.runs.get(*run)).map(|run| &run.given);
-            let is_open = given.any(|given| given.is_amended || !given.lacks.is_empty());
+            let is_open =
+                runs.iter().filter_map(|run| self.runs.get(*run).zip(titles.get(*run))).any(|(run, title)| {
+                    let is_unrendered = || renderings.iter().any(|it| it.name == *title && it.text.is_empty());
+                    let Given { is_amended, is_untried, lacks, .. } = &run.given;
+                    *is_amended || *is_untried || !lacks.is_empty() || run.layout.folder != folder && is_unrendered()
+                });
             let attempts = if thorough { ATTEMPTS } else { (FEW / runs.len().max(1)).min(4) };
             let attempts = if is_open { 0 } else { attempts };
             let has_failed = AtomicBool::new(false);

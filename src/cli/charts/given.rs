@@ -11,7 +11,7 @@ use serde_json::{Map, Value as Json};
 use super::layout::Layout;
 use super::texts::Texts;
 use crate::cli::exit::Failure;
-use crate::cli::paths::{physical_file, shown, slashes};
+use crate::cli::paths::{in_common, physical_file, shown, slashes};
 use crate::cli::terminal;
 use crate::cluster::is_kustomization;
 use crate::compose::Open;
@@ -36,6 +36,8 @@ pub(super) struct Given {
     pub(super) lacks: Vec<Open>,
     /// Whether it is changed in a way that may matter, by one of these.
     pub(super) is_amended: bool,
+    /// Whether it is one of too many to render, so that no fix is proven for it.
+    pub(super) is_untried: bool,
     /// The path at which a kustomization asks for it.
     pub(super) part: Option<String>,
     /// What a kustomization calls the release.
@@ -254,10 +256,7 @@ fn config_maps(
     let beside = Path::new(file.source().location()).parent();
     for from in std::mem::take(&mut release.from) {
         // The nearest one counts: each environment may have its own.
-        let near = |path: &Path| {
-            let together = path.components().zip(beside.into_iter().flat_map(Path::components));
-            together.take_while(|(one, other)| one == other).count()
-        };
+        let near = |path: &Path| beside.map_or(0, |beside| in_common(path, beside));
         let found = maps.iter().filter_map(|(path, id, text)| {
             let kept = helm::kept(*id, path.to_str()?, text, &from.name, &from.key)?;
             Some((near(path), path, id, text, kept))

@@ -5,6 +5,7 @@ use std::path::{Path, PathBuf};
 
 use super::Texts;
 use crate::cli::origins::CHART;
+use crate::cli::paths::{in_common, name_of};
 
 /// With how many of them a chart is rendered at most: the nearest ones.
 const MOST: usize = 16;
@@ -51,18 +52,9 @@ fn is_called_values(file: &Path) -> bool {
     is_yaml && (says_so(file) || file.parent().is_some_and(says_so))
 }
 
-fn name_of(path: &Path) -> String {
-    path.file_name().unwrap_or_default().to_string_lossy().into_owned()
-}
-
 /// The words of a name, each between blanks.
 fn words(name: &str) -> String {
     format!(" {} ", name.replace(|letter: char| !letter.is_alphanumeric(), " "))
-}
-
-/// With how many folders two paths begin alike.
-fn in_common(one: &Path, other: &Path) -> usize {
-    one.components().zip(other.components()).take_while(|(one, other)| one == other).count()
 }
 
 /// The keys in the first column of a text.

@@ -28,8 +28,14 @@ struct Home<'a> {
 }
 
 impl<'a> Inserter<'a, '_> {
-    /// The same edit in a template; `None` where an action made what is to be changed.
+    /// The same edit in a template; `None` where an action made what is to be changed, or would meet it with other values.
     pub(super) fn edit(&self, edit: &Edit) -> Option<Edit> {
+        let edit = self.carried(edit)?;
+        let template = self.writer.placer.chart.templates.iter().find(|file| file.source == Some(edit.span.source))?;
+        (!meets_unprinted(template.text, &edit)).then_some(edit)
+    }
+
+    fn carried(&self, edit: &Edit) -> Option<Edit> {
         let (start, end) = (edit.span.start as usize, edit.span.end as usize);
         // It would not be printed as it is written.
         if edit.text.contains("{{") {
@@ -255,6 +261,31 @@ impl<'a> Inserter<'a, '_> {
     fn edit_of(&self, template: usize, at: usize, text: String) -> Option<Edit> {
         Some(Edit { span: Span::new(self.source(template)?, to_u32(at), to_u32(at)), text })
     }
+}
+
+/// Whether an edit of a template writes where something stands that was not printed this time: an action behind a new
+/// value, or the key of a new field in a condition.
+fn meets_unprinted(text: &str, edit: &Edit) -> bool {
+    let (Some(before), Some(behind)) = (text.get(..edit.span.start as usize), text.get(edit.span.end as usize..))
+    else {
+        return false;
+    };
+    if !edit.text.contains('\n') {
+        let is_value = before.trim_end_matches(' ').ends_with(':') && !edit.text.is_empty();
+        return is_value && behind.trim_start_matches(' ').starts_with("{{");
+    }
+    let mut new = edit.text.lines().filter(|line| !line.trim().is_empty()).peekable();
+    let Some(column) = new.peek().map(|line| indent(line, 0)).filter(|_| edit.span.start == edit.span.end) else {
+        return false;
+    };
+    let key =
+        |line: &str| Some(line.get(column..)?.split_once(':')?.0.to_owned()).filter(|it| !it.starts_with([' ', '-']));
+    let is_written = |line: &&str| !line.trim().is_empty() && !line.trim_start().starts_with(['#', '{']);
+    let is_inside = |line: &&str| indent(line, 0) >= column && !line.starts_with("---");
+    let above = before.lines().rev().filter(is_written).take_while(is_inside);
+    let siblings: Vec<String> =
+        above.chain(behind.lines().filter(is_written).take_while(is_inside)).filter_map(key).collect();
+    new.filter_map(key).any(|key| siblings.contains(&key))
 }
 
 /// The column and the words of the first line in a piece of text that says something; what stands behind an action on its
