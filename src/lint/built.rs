@@ -49,8 +49,8 @@ impl Project<'_> {
         evidence: &Evidence<'_>,
     ) -> Vec<Instance> {
         // Overlays often come to the same text, which is then looked at once for all that are applied alike.
+        let appliers = self.worlds.map_or(&[][..], |worlds| Applier::unless_usual(&worlds.appliers));
         let keeps = |world: &World| {
-            let appliers = self.worlds.map_or(&[][..], |worlds| Applier::unless_usual(&worlds.appliers));
             !appliers.is_empty() && world.file.objects.iter().any(|object| keep_built(appliers, world, object))
         };
         let mut by_text: BTreeMap<(u64, bool), Vec<&World>> = BTreeMap::new();

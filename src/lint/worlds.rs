@@ -121,6 +121,15 @@ impl Worlds {
         self.all.iter().filter(|world| !world.is_refused)
     }
 
+    /// The same, by the files that it is made of.
+    pub(super) fn by_input(&self) -> BTreeMap<SourceId, Vec<&World>> {
+        let mut users: BTreeMap<SourceId, Vec<&World>> = BTreeMap::new();
+        for world in self.built() {
+            world.rendering.inputs.iter().for_each(|input| users.entry(*input).or_default().push(world));
+        }
+        users
+    }
+
     /// For each folder that is looked at alone in place of kustomizations that are refused, these.
     pub(super) fn refused_above(&self) -> HashMap<&str, Vec<&World>> {
         let mut above: HashMap<&str, Vec<&World>> = HashMap::default();

@@ -62,8 +62,7 @@ const WORDS: &[&str] = &[
     "LEADER_ELECT",
 ];
 
-/// Whether a ConfigMap's text may tell a program how to stop, how long to take, who votes with it, or that it is alone. All others need
-/// not be read.
+/// Whether a ConfigMap's text may tell a program how to stop, who votes with it, or that it is alone. Others are not read.
 pub fn tells_stop_time(text: &str) -> bool {
     static FINDERS: LazyLock<Vec<Finder<'_>>> = LazyLock::new(|| WORDS.iter().map(Finder::new).collect());
     FINDERS.iter().any(|word| word.find(text.as_bytes()).is_some())

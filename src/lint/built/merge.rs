@@ -2,8 +2,6 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use foldhash::HashMap;
-
 use super::nulls;
 use super::variants::{self, agreed, differs_in_numbers, is_one};
 use crate::finding::Label;
@@ -81,10 +79,7 @@ impl Project<'_> {
             }
         }
         let sought = self.sought();
-        let mut users: HashMap<SourceId, Vec<&World>> = HashMap::default();
-        for world in self.worlds.into_iter().flat_map(Worlds::built) {
-            world.rendering.inputs.iter().for_each(|input| users.entry(*input).or_default().push(world));
-        }
+        let users = self.worlds.map(Worlds::by_input).unwrap_or_default();
         let users_of = |id: SourceId| users.get(&id).map(Vec::as_slice).unwrap_or_default();
         for (place, diagnostic) in merged.iter_mut().enumerate() {
             let Some(built) = &mut diagnostic.built else { continue };

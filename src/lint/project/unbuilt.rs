@@ -11,7 +11,6 @@ use crate::lint::worlds::world::World;
 use crate::model::{Body, Object};
 use crate::report::Diagnostic;
 use crate::rule::Group;
-use crate::source::SourceId;
 
 /// Takes these fixes away. To spell a field or a value as it was meant is right with any patch.
 pub(super) fn settle(diagnostics: &mut [Diagnostic], worlds: &Worlds, files: &[Option<&File>]) {
@@ -38,10 +37,7 @@ pub(super) fn settle(diagnostics: &mut [Diagnostic], worlds: &Worlds, files: &[O
 
 /// The kinds and names that patches are for which no build applies to anything here, with their namespaces.
 fn named_by_strays<'f>(worlds: &Worlds, files: &[Option<&'f File>]) -> BTreeMap<(&'f str, &'f str), Vec<&'f str>> {
-    let mut users: BTreeMap<SourceId, Vec<&World>> = BTreeMap::new();
-    for world in worlds.built() {
-        world.rendering.inputs.iter().for_each(|input| users.entry(*input).or_default().push(world));
-    }
+    let users = worlds.by_input();
     let mut named: BTreeMap<_, Vec<_>> = BTreeMap::new();
     for file in files.iter().flatten() {
         for (kind, name, namespace) in file.objects.iter().flat_map(targets) {

@@ -296,14 +296,21 @@ impl Worlds {
     /// What orders patch in a way that is not built: a folder is built once, with its order if there is one, and only where
     /// it has a kustomization.
     pub(in crate::lint) fn patched_unseen(&self) -> Patched<'_> {
-        let unseen = self.appliers.iter().filter(|applier| applier.patches_pods).filter_map(|applier| {
-            let (Target::Folder(folder) | Target::Deep(folder)) = &applier.target else { return None };
-            let is_it = |world: &World| {
-                world.folder.as_ref() == Some(folder) && world.rendering.orders.contains(&applier.order)
-            };
-            let is_only = self.appliers.iter().filter(|other| other.builds(folder)).count() == 1;
-            (!is_only || !self.built().any(is_it)).then_some(folder.as_str())
-        });
+        let mut by_folder: HashMap<&str, Vec<&Applier>> = HashMap::default();
+        for applier in &self.appliers {
+            if let Target::Folder(folder) | Target::Deep(folder) = &applier.target {
+                by_folder.entry(folder).or_default().push(applier);
+            }
+        }
+        for world in self.built() {
+            let Some(folder) = world.folder.as_deref() else { continue };
+            let is_in_it =
+                |all: &Vec<&Applier>| matches!(all[..], [only] if world.rendering.orders.contains(&only.order));
+            if by_folder.get(folder).is_some_and(is_in_it) {
+                by_folder.remove(folder);
+            }
+        }
+        let unseen = by_folder.into_iter().filter(|(_, all)| all.iter().any(|it| it.patches_pods)).map(|it| it.0);
         let (built, plain): (Vec<&str>, Vec<&str>) = unseen.partition(|folder| self.recipes.contains_key(*folder));
         Patched { parts: roots::parts_of_all(&self.recipes, built), plain }
     }
