@@ -9,6 +9,7 @@ mod whole;
 
 use std::time::Duration;
 
+use crate::cluster::numbers::rollout::DEFAULT_PERCENT;
 use crate::cluster::platform::alone::is_manager;
 use crate::cluster::platform::flagger::PRIMARY;
 use crate::cluster::platform::pin::Tie;
@@ -169,7 +170,8 @@ impl Cluster<'_> {
 
     /// How a workload without a budget gets one: in words, and as a change.
     pub fn guard(&self, workload: WorkloadRef<'_>) -> (String, Option<Repair>) {
-        let help = "add a PodDisruptionBudget with `maxUnavailable: 1` that selects its pods";
+        let amount = self.pace_of(workload);
+        let help = format!("add a PodDisruptionBudget with `maxUnavailable: {amount}` that selects its pods");
         // An operator that may not create one would fail at it, and do nothing else any more.
         if let Some(recipe) = self.packed_by(workload.object) {
             let who = format!("`{recipe}` puts these files into an image, and whatever applies them from there");
@@ -217,8 +219,20 @@ impl Cluster<'_> {
         }
     }
 
-    /// A budget behind a workload that lets one pod go at a time, for the pods that the workload selects; `None` where
-    /// that selects the pods of others, too: they would share the budget, or a Job would keep it from being counted.
+    /// How many pods a new budget lets go: one, or as many as an update stops at once, up to a half. With fewer it would
+    /// promise what each update breaks.
+    fn pace_of(&self, workload: WorkloadRef<'_>) -> Amount {
+        let rollouts: Vec<_> = self.rollouts_of(workload).collect();
+        let is_brisk = rollouts.iter().any(|it| it.unavailable > 1)
+            && rollouts.iter().all(|it| 2 * it.unavailable <= it.replicas)
+            && workload.kind == WorkloadKind::Deployment
+            && !self.may_vote(workload);
+        let written = workload.strategy.rolling.as_ref().and_then(|rolling| rolling.max_unavailable.known());
+        if is_brisk { written.cloned().unwrap_or(DEFAULT_PERCENT) } else { Amount::Count(1) }
+    }
+
+    /// A budget behind a workload, for the pods that the workload selects; `None` where that selects the pods of
+    /// others, too: they would share the budget, or a Job would keep it from being counted.
     fn new_budget(&self, workload: WorkloadRef<'_>) -> Option<Repair> {
         let selector = workload.body.selector.as_ref()?;
         let written = plain_labels(selector)?;
@@ -239,7 +253,11 @@ impl Cluster<'_> {
         let labels = lasting.as_ref().and_then(plain_labels).unwrap_or(written);
         let mut metadata = vec![("name".to_owned(), Value::from(name))];
         metadata.extend(workload.object.namespace().map(|namespace| ("namespace".to_owned(), namespace.into())));
-        let mut spec = vec![("maxUnavailable", 1.into())];
+        let amount = match self.pace_of(workload) {
+            Amount::Count(pods) => pods.into(),
+            share => share.to_string().into(),
+        };
+        let mut spec = vec![("maxUnavailable", amount)];
         if self.has(Feature::UnhealthyPodEvictionPolicy) && !self.may_vote(workload) {
             spec.push(("unhealthyPodEvictionPolicy", "AlwaysAllow".into()));
         }

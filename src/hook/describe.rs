@@ -29,11 +29,13 @@ pub(super) fn command(words: &[&str]) -> String {
 pub fn behind_delay(words: &[&str], delay: i64) -> Option<String> {
     let script = command(words);
     // What no shell reads so far would need quotes.
-    let is_script = words.iter().any(|word| is_shell(word));
+    let shell = words.iter().find(|word| is_shell(word));
     let is_quoted =
-        !is_script && words.iter().any(|word| word.contains([' ', '\n', '(', ';', '&', '|', '<', '>', '*', '\'']));
+        shell.is_none() && words.iter().any(|word| word.contains([' ', '\n', '(', ';', '&', '|', '<', '>', '*', '\'']));
     let plain = !is_quoted && !script.contains(['"', '\\', '$', '…']) && !script.is_empty();
-    plain.then(|| format!("command: [sh, -c, \"sleep {delay}; {script}\"]"))
+    // Its own shell may know more than `sh` does.
+    let shell = shell.filter(|shell| !shell.ends_with("/sh")).unwrap_or(&"sh");
+    plain.then(|| format!("command: [{shell}, -c, \"sleep {delay}; {script}\"]"))
 }
 
 /// Lines become one, comments go.

@@ -1,5 +1,5 @@
 use crate::cluster::{Cluster, Starter};
-use crate::finding::Finding;
+use crate::finding::{Finding, Severity};
 
 pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
     for process in cluster.processes() {
@@ -9,6 +9,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         let place = if process.entry.shell.is_some() { process.place } else { process.head };
         // A `command` would take the place of the image's entrypoint, which may have work of its own to do first.
         let field = if container.command.is_none() && container.args.is_some() { "args" } else { "command" };
+        let unless = if manager == "yarn" { "; Yarn 4 passes the signal on, but not through a `yarnPath`" } else { "" };
         let mut finding = Finding::at(
             place,
             format!(
@@ -21,9 +22,9 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
             Some(Starter { path, line, .. }) => format!("`{path}:{line}` starts `{manager}`"),
             None => format!("{manager} gets SIGTERM, the program does not"),
         })
-        .help(format!("start the program itself, by the command behind the script's name in `package.json`, such as `{field}: [node, server.js]`"))
+        .help(format!("start the program itself, by the command behind the script's name in `package.json`, such as `{field}: [node, server.js]`{unless}"))
         .about(container.subject());
         finding.timeline = cluster.timeline(container);
-        out.push(finding);
+        out.push(if container.only_has_metrics() { finding.severity(Severity::Info) } else { finding });
     }
 }

@@ -46,6 +46,9 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         if cluster.serves_as_member(container) && !delays_late {
             // Its clients look for another member, and it has to leave its group in order.
             finding = finding.severity(Severity::Info);
+        } else if !delays_late && cluster.fixed_replicas(container.workload) == Some(1) {
+            // Without the hook it would stop as early, and nothing says that its owner minds.
+            finding = finding.severity(Severity::Warning);
         } else if !exposed || matches!(container.pre_stop(), Some(Action::HttpGet { .. })) {
             // What a path does is only known by its name.
             finding = finding.severity(Severity::Warning);

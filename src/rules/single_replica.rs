@@ -45,6 +45,8 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
             None if cluster.wish_for_several(subject).is_none() && cluster.public_way_to(subject).is_some() => {
                 finding.help(conditional)
             }
+            // Somebody else may have set a higher number, which the next sync would lower.
+            None if cluster.ignores_in_vain(workload) => finding.help(conditional),
             // A second pod where one was meant may do harm.
             None => finding.help(conditional).repair(workload.set_in_spec(Repair::risky(set), "replicas", enough)),
             Some(obstacle) => {

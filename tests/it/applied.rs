@@ -143,3 +143,47 @@ fn an_overlay_on_top_of_another_is_no_reason_to_spare_their_base() {
         assert_eq!(help.contains("other overlays use this file"), is_spared, "{help}");
     }
 }
+
+#[test]
+fn the_only_field_of_a_block_is_found_in_the_patch_that_sets_it() {
+    let base = guarded(3, "1").replace("  replicas: 3\n", "  replicas: 3\n  strategy:\n    type: RollingUpdate\n");
+    let service = SERVICE.replace("{ports:", "{selector: {app: web}, ports:");
+    let patch =
+        "apiVersion: apps/v1\nkind: Deployment\nmetadata: {name: web}\nspec:\n  strategy:\n    type: Recreate\n";
+    let files = [
+        ("kustomization.yaml", "resources: [web.yaml, service.yaml]\npatches: [{path: patch.yaml}]\n"),
+        ("web.yaml", &base),
+        ("service.yaml", &service),
+        ("patch.yaml", patch),
+    ];
+    let found = first_finding("recreate-downtime", &files);
+    assert_eq!((&found["file"], &found["line"]), (&"patch.yaml".into(), &6.into()));
+}
+
+#[test]
+fn argo_cd_applies_nothing_without_a_field_that_is_required() {
+    let image = "{containers: [{name: web, image: registry.shop.net/web:1}]}";
+    for (right, wrong, severity) in [
+        (image, "{containers: [{name: web}], image: web}", "error"),
+        (image, "{containers: [{name: web, image: web}], image: web}", "warning"),
+        ("  selector: {matchLabels: {app: web}}\n", "  selecter: {matchLabels: {app: web}}\n", "error"),
+        ("spec: {minAvailable", "Spec: {minAvailable", "warning"),
+    ] {
+        let web = guarded(3, "1").replace(right, wrong);
+        let files = [("web/web.yaml", web.as_str()), ("argo.yaml", &application("web", "web"))];
+        assert_eq!(first_finding("misspelled-field", &files)["severity"], severity, "{wrong}");
+    }
+}
+
+#[test]
+fn no_number_of_pods_is_written_that_argo_cd_is_told_to_ignore() {
+    let web = guarded(3, "0").replace("  replicas: 3\n", "");
+    let service = SERVICE.replace("{ports:", "{selector: {app: web}, ports:");
+    let has_fix = |order: &str| {
+        let files = [("web/web.yaml", web.as_str()), ("web/service.yaml", &service), ("argo.yaml", order)];
+        first_finding("single-replica", &files)["fix"].is_object()
+    };
+    let order = application("web", "web");
+    assert!(has_fix(&order));
+    assert!(!has_fix(&(order + "  ignoreDifferences: [{kind: Deployment, jsonPointers: [/spec/replicas]}]\n")));
+}

@@ -7,7 +7,7 @@ use crate::source::Span;
 
 /// Deployment, Argo Rollout and DeploymentConfig have the same default for both.
 /// Source: kubernetes `pkg/apis/apps/v1/defaults.go`, argo-rollouts `utils/defaults/defaults.go`, openshift/api `apps/v1/types.go`.
-const DEFAULT_PERCENT: Amount = Amount::Percent(25);
+pub(in crate::cluster) const DEFAULT_PERCENT: Amount = Amount::Percent(25);
 /// Source: kruise `apis/apps/defaults/v1alpha1.go`.
 const DEFAULT_CLONESET_UNAVAILABLE: Amount = Amount::Percent(20);
 

@@ -256,14 +256,15 @@ impl Cluster<'_> {
     /// Where a strategy says that the old pod stops first.
     fn stops_first(&self, workload: WorkloadRef<'_>) -> Option<Span> {
         let strategy = &workload.body.strategy;
-        match self.strategy_of(workload) {
+        let by_strategy = || match self.strategy_of(workload) {
             StrategyKind::Recreate => strategy.kind.place(),
             StrategyKind::Rolling if !workload.is_per_node() => {
                 let surge = strategy.rolling.as_ref()?.max_surge.set()?;
                 matches!(surge.value, Amount::Count(0) | Amount::Percent(0)).then(|| surge.place())
             }
             _ => None,
-        }
+        };
+        workload.recreated_by_spinnaker().or_else(by_strategy)
     }
 
     /// A device that each pod of a workload takes from its node.

@@ -2,6 +2,7 @@
 
 use crate::cluster::WorkloadRef;
 use crate::model::WorkloadKind;
+use crate::source::Span;
 
 impl WorkloadRef<'_> {
     /// Whether Spinnaker makes another one of it, under a new name, for each release.
@@ -16,6 +17,13 @@ impl WorkloadRef<'_> {
     pub(in crate::cluster) fn is_put_behind(&self, service: &str) -> bool {
         let named = self.object.metadata.annotations.value("traffic.spinnaker.io/load-balancers");
         named.is_some_and(|named| named.contains(&format!(" {service}\"")))
+    }
+
+    /// Where Spinnaker is told to delete it before each release, whatever its strategy.
+    pub(in crate::cluster) fn recreated_by_spinnaker(&self) -> Option<Span> {
+        let annotations = &self.object.metadata.annotations;
+        let told = annotations.entries.iter().find(|label| label.key == "strategy.spinnaker.io/recreate")?;
+        told.value.known().filter(|value| *value == "true").map(|_| told.place())
     }
 
     /// Whether Spinnaker deploys it with as many replicas as run.

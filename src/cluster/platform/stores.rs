@@ -92,13 +92,16 @@ impl System {
         if !(is_bitnami && !for_bitnami || is_own && !is_bitnami && for_bitnami) {
             return None;
         }
-        let own_volume = || self.own_volume.as_ref().filter(|own| own.is_in(image)).map(|own| &own.folder);
-        let home = if is_bitnami {
-            self.bitnami.iter().find(|home| home.ends_with(image.name)).or(self.bitnami.first())
-        } else {
-            self.begins_in.as_ref().or_else(own_volume).or(self.folders.first())
-        };
-        home.map(String::as_str)
+        if !is_bitnami {
+            return self.home(image);
+        }
+        self.bitnami.iter().find(|home| home.ends_with(image.name)).or(self.bitnami.first()).map(String::as_str)
+    }
+
+    /// Where an image of its own makers does.
+    fn home(&'static self, image: &Image<'_>) -> Option<&'static str> {
+        let own_volume = self.own_volume.as_ref().filter(|own| own.is_in(image)).map(|own| &own.folder);
+        self.begins_in.as_ref().or(own_volume).or(self.folders.first()).map(String::as_str)
     }
 }
 
@@ -271,15 +274,13 @@ impl Cluster<'_> {
             |path: &str| own.filter(|(image, own)| own.hides(path, image)).map(|(_, own)| own.folder.as_str());
         let is_used = |path: &str| home_beside(path).is_none() && covered(path).is_none();
         let Some(mount) = mounts.clone().find(|mount| is_used(&mount.path)).or_else(|| mounts.next()) else {
-            let lasting = |volume: &Volume| !matches!(volume.storage, Storage::Files | Storage::Temporary);
-            let elsewhere = volumes.iter().any(lasting) || container.workload.claim_templates > 0;
+            let elsewhere = volumes.iter().any(lasts) || container.workload.claim_templates > 0;
             let missed = || official.and_then(|image| mounted_elsewhere(container, system, &image, volumes));
             return if elsewhere { missed().map_or(Data::Unknown, Data::Missed) } else { Data::Nowhere(None) };
         };
         let volume = mount.volume.as_ref().and_then(volume_of);
-        let keeps = |volume: &Volume| !matches!(volume.storage, Storage::Files | Storage::Temporary);
         let covered = covered(&mount.path);
-        if volume.is_none_or(keeps)
+        if volume.is_none_or(lasts)
             && let Some(writes_to) = home_beside(&mount.path).or(covered)
         {
             let may_be_told = names(container, &mount.path)
@@ -317,6 +318,11 @@ impl Cluster<'_> {
     }
 }
 
+/// Whether what is written to a volume outlives the pod.
+fn lasts(volume: &Volume) -> bool {
+    !matches!(volume.storage, Storage::Files | Storage::Temporary)
+}
+
 /// A volume that is mounted where others keep the data of such a server, and of which nothing tells the official image:
 /// `/var/lib/mongodb`.
 fn mounted_elsewhere<'c>(
@@ -331,9 +337,7 @@ fn mounted_elsewhere<'c>(
     };
     let mount = container.container.mounts.iter().find(|mount| is_for_data(&mount.path) && !mount.read_only)?;
     let volume = volumes.iter().find(|volume| volume.name.known() == mount.volume.as_ref());
-    let own = system.own_volume.as_ref().filter(|own| own.is_in(image)).map(|own| &own.folder);
-    let writes_to = system.begins_in.as_ref().or(own).or(system.folders.first())?;
-    let is_lasting = volume.is_none_or(|volume| !matches!(volume.storage, Storage::Files | Storage::Temporary));
+    let writes_to = system.home(image)?;
     let may_name_it = |word: &str| {
         let flag = word.split('=').next().unwrap_or(word);
         flag.starts_with("--config") || flag == "-f" || system.flags.iter().any(|known| known == flag)
@@ -343,7 +347,7 @@ fn mounted_elsewhere<'c>(
     let may_be_told =
         names(container, &mount.path) || has_settings(container, volumes) || container.env_from || has_options;
     let variable = system.variables.first().map(String::as_str);
-    (is_lasting && !may_be_told).then_some(Missed {
+    (volume.is_none_or(lasts) && !may_be_told).then_some(Missed {
         volume,
         mounted: &mount.path,
         writes_to,
@@ -396,7 +400,9 @@ fn system_of(container: ContainerRef<'_>) -> Option<&'static System> {
     let is_other = is_among(&|word| {
         system.without.iter().any(|known| known == word || Some(known.as_str()) == word.split('=').next())
     });
-    (is_started && !is_other).then_some(system)
+    // An operator may be called after what it looks after.
+    let elects = is_among(&|word| word.starts_with("--leader-elect") || word.starts_with("--enable-leader-election"));
+    (is_started && !is_other && !elects).then_some(system)
 }
 
 /// The folders that a container's variables and flags name.

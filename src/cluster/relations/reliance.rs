@@ -352,7 +352,9 @@ impl Cluster<'_> {
             let kind = service.kind.set()?;
             let sign = match kind.value.as_str() {
                 "LoadBalancer" => "has a load balancer",
-                "NodePort" if self.is_of_production(service.object) => "opens a port in production",
+                "NodePort" if self.is_of_production(service.object) && self.replicas_of(workload).lowest != Some(1) => {
+                    "opens a port in production"
+                }
                 _ => return None,
             };
             Some(Reliance::new(kind.place(), format!("{} {sign}", service.title())))

@@ -3,7 +3,7 @@
 use memchr::memmem::Finder;
 
 use super::select::{Match, matches};
-use crate::cluster::{Cluster, Of, WorkloadRef};
+use crate::cluster::{Cluster, ContainerRef, Of, WorkloadRef};
 use crate::model::{Body, Object, PortRef, Selector, Service, ServiceMonitor, ServicePort};
 
 impl Cluster<'_> {
@@ -107,7 +107,14 @@ impl Cluster<'_> {
     }
 }
 
-/// Whether a Service, by its name, is there for whoever collects metrics: `kube-state-metrics`, `redis-exporter`.
+impl ContainerRef<'_> {
+    /// Whether all of its ports are called after metrics.
+    pub fn only_has_metrics(&self) -> bool {
+        !self.ports.is_empty() && self.ports.iter().all(|port| port.name.known().is_some_and(|it| is_for_metrics(it)))
+    }
+}
+
+/// Whether a Service or a port, by its name, is there for whoever collects metrics: `redis-exporter`.
 fn is_for_metrics(service: &str) -> bool {
     let name = service.strip_suffix("-service").or_else(|| service.strip_suffix("-svc")).unwrap_or(service);
     name == "metrics" || name.ends_with("-metrics") || name.ends_with("-exporter")

@@ -14,6 +14,9 @@ use crate::source::Span;
 /// Kinds that make pods: one of these is often taken for another.
 const MAKERS: &[&str] = &["Deployment", "StatefulSet", "DaemonSet", "ReplicaSet", "Rollout", "DeploymentConfig"];
 
+/// Kinds without which pods are not there for their clients.
+const KEEPERS: &[&str] = &["Service", "PodDisruptionBudget", "HorizontalPodAutoscaler", "ScaledObject"];
+
 impl Merge<'_> {
     /// Notes that a target names one object, and there is none: then the patch is left out without a word.
     pub(super) fn miss<'s>(
@@ -52,6 +55,7 @@ impl Merge<'_> {
             let mut meant = objects.iter().filter(is_of_kind).filter(|object| object.name() == near);
             meant.any(|object| fits(object, patch)).then_some(near)
         };
+        let is_needed = MAKERS.contains(&kind) || KEEPERS.contains(&kind);
         self.problems.push(match alike {
             Some(other) => {
                 let key = selector.unlike(other);
@@ -90,7 +94,7 @@ impl Merge<'_> {
                     }
                 }
                 // With something else of its name, it is missing.
-                (None, None) if objects.iter().any(|object| object.is_or_was(name)) => {
+                (None, None) if is_needed && objects.iter().any(|object| object.is_or_was(name)) => {
                     help(problem, "add the object to `resources`, or remove the patch")
                 }
                 (None, None) => {

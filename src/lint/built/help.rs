@@ -56,7 +56,7 @@ impl Carrier<'_> {
             let template = self.project.file(self.world.origin(place).source).and_then(File::whole_text);
             template.is_some_and(|text| text.contains("minAvailable:") && !text.contains("maxUnavailable"))
         };
-        match rule {
+        let help = match rule {
             // To write the value there would take it from the values.
             "wrong-type" if is_of_values && help.ends_with("\"`") => "put `| quote` behind what prints it".to_owned(),
             "pdb-blocks-eviction" if !is_of_values => help.replacen(NO_MINIMUM, "", 1),
@@ -64,7 +64,18 @@ impl Carrier<'_> {
                 help.replacen(NO_MINIMUM, " in place of `minAvailable` in the template", 1)
             }
             _ => help,
+        };
+        if self.is_packed(self.world.origin(place)) {
+            return format!(
+                "{help} (the template is in a packed chart: by a key of its values, or by a post-renderer)"
+            );
         }
+        help
+    }
+
+    /// Whether a place stands for a chart that is packed, so that only `Chart.yaml` has one for it.
+    fn is_packed(&self, place: Span) -> bool {
+        self.project.file(place.source).is_some_and(|file| file.source.location().ends_with("/Chart.yaml"))
     }
 
     /// Whether a chart can make a budget, on whatever condition.
@@ -74,11 +85,10 @@ impl Carrier<'_> {
         !is_printed && texts.any(|text| text.contains(BUDGET))
     }
 
-    /// Whether a rule misses a field of a container whose chart is packed, so that only `Chart.yaml` has a place for it.
+    /// Whether a rule misses a field of a container whose chart is packed.
     pub(super) fn misses_in_packed(&self, rule: &str, place: Span) -> bool {
         let is_of_container = |field: &&str| OF_CONTAINERS.contains(field);
-        MISSED.iter().any(|(id, missed)| *id == rule && missed.iter().any(is_of_container))
-            && self.project.file(place.source).is_some_and(|file| file.source.location().ends_with("/Chart.yaml"))
+        MISSED.iter().any(|(id, missed)| *id == rule && missed.iter().any(is_of_container)) && self.is_packed(place)
     }
 
     /// How to get what a rule misses, where a chart can add it: a field to the same container, or an object.
