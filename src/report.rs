@@ -100,7 +100,8 @@ pub struct Built {
     pub roots: Vec<Root>,
     /// How many of them use the file that the finding is in.
     pub of: usize,
-    /// Places in the files that are around the finding's in what was built: a comment there means it, too.
+    /// Places in the files that are around the finding's in what was built: a comment there means it, too. In
+    /// another file only an empty one counts, where a field stood that was all of its mapping.
     pub(crate) around: Vec<Span>,
     /// Annotations that keep it quiet.
     pub(crate) annotations: Vec<Span>,

@@ -215,6 +215,9 @@ impl Carrier<'_> {
         let last = object.map_or(u32::MAX, |object| object.end);
         for piece in places.all_around(&inner.clone(), last) {
             if (piece.start, piece.end) == (inner.start, inner.end) {
+                // A comment at the only field of a mapping holds for what a patch has put in its place.
+                let first = Span { end: piece.place.start, ..piece.place };
+                found.extend(places.is_decided_elsewhere(piece).then_some(first));
                 continue;
             }
             if let Some(key) = self.key_of(&inner) {

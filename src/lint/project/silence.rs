@@ -47,12 +47,17 @@ pub(in crate::lint) fn silenced<'i>(
         let location = sources.get(id).map_or("", Source::location);
         let Some(config) = config_of(groups, id).filter(|config| !config.audit) else { return true };
         let mut silent = false;
-        for &index in by_source.get(&id).map_or(&[][..], Vec::as_slice) {
-            if ignores.get(index).is_some_and(|ignore| ignore.silences(diagnostic)) {
-                silent = true;
-                if let Some(used) = used.get_mut(index) {
-                    *used = true;
-                }
+        let of =
+            |id: SourceId| by_source.get(&id).into_iter().flatten().filter_map(|&at| Some((at, *ignores.get(at)?)));
+        let own = of(id).filter(|(_, ignore)| ignore.silences(diagnostic));
+        let replaced = diagnostic.built.iter().flat_map(|built| &built.around).filter(|it| it.start == it.end);
+        let in_base = replaced.flat_map(|place| {
+            of(place.source).filter(|(_, ignore)| ignore.is_comment && ignore.silences_at(diagnostic.rule, *place))
+        });
+        for (index, _) in own.chain(in_base) {
+            silent = true;
+            if let Some(used) = used.get_mut(index) {
+                *used = true;
             }
         }
         silent |= diagnostic.built.as_ref().is_some_and(|built| !built.annotations.is_empty());
