@@ -59,6 +59,9 @@ impl Fixing<'_> {
         };
         let mut outcome = fix::in_rounds(sift(report), least, |texts| sift(self.lint_again(texts)));
         say_what_is_left(&left, least);
+        for file in &unseen.in_the_way {
+            terminal::tell(&format!("left out fixes that `{file}` may meet: it is not built here"));
+        }
         outcome.report.diagnostics.append(&mut left);
         outcome.report.sort();
         if self.options.diff {

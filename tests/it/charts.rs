@@ -571,6 +571,8 @@ fn no_fix_writes_where_a_template_prints_with_other_values() {
     assert!(diff(chart.path(), "missing-prestop-delay").contains("+        lifecycle:"));
     write("templates/web.yaml", &web_with(&hidden.replace("KEY", "lifecycle")));
     assert_eq!(diff(chart.path(), "missing-prestop-delay"), "", "one release would have the key twice");
+    write("templates/web.yaml", &web_with("{{ if .Values.hub }}lifecycle: {}{{ end }}"));
+    assert_eq!(diff(chart.path(), "missing-prestop-delay"), "");
     let budget = "apiVersion: policy/v1\nkind: PodDisruptionBudget\nmetadata:\n  name: web\nspec:\n  \
                   maxUnavailable: {{ .Values.away }}\n  selector:\n    matchLabels: {app: web}\n";
     write("templates/budget.yaml", budget);
@@ -584,6 +586,8 @@ fn no_fix_breaks_values_that_another_program_gives() {
     std::fs::create_dir(project.path().join(".git")).unwrap();
     write("charts/web/templates/web.yaml", &web_with(HOOK));
     write("charts/web/values.yaml", "lifecycle: {}\n");
+    write("others.sh", "helm install -n web cache bitnami/redis --set lifecycle.exec=x\n");
+    write("matrix.yml", "strategy:\n  matrix:\n    chart: [web]\n");
     let of_registry = release("  values: {KEY: {}}\n")
         .replace("chart: {spec: {chart: charts/web,", "chart:\n    spec:\n      chart: web\n#");
     for (file, text) in [
@@ -592,6 +596,8 @@ fn no_fix_breaks_values_that_another_program_gives() {
             "main.tf",
             "resource \"helm_release\" \"a\" {\n  chart = \"${path.module}/charts/web\"\n  set { name = \"KEY\" }\n}\n",
         ),
+        ("deploy.yml", "run: >\r\n  $HELM upgrade shop \"$CHART_DIR\"\r\n  --set KEY.exec=x\r\n"),
+        ("charts/web/up.sh", "helm upgrade -f ../a/b.yaml shop . --set KEY.exec=x\n"),
         ("skaffold.yaml", "releases:\n  - chartPath: charts/web\n    setValues: {KEY: 5}\n"),
         ("charts/web/fleet.yaml", "helm: {values: {KEY: {}}}\n"),
         ("release.yaml", &of_registry),
@@ -601,6 +607,18 @@ fn no_fix_breaks_values_that_another_program_gives() {
         write(file, &text.replace("KEY", "image"));
         assert!(diff(project.path(), "missing-prestop-delay").contains("seconds: 10"), "{file}");
     }
+}
+
+#[test]
+fn a_hook_for_all_who_install_a_published_chart_is_no_safe_fix() {
+    let Some((chart, write)) = begin_chart("") else { return };
+    write("templates/web.yaml", &web_with(HOOK));
+    write("values.yaml", "lifecycle: {}\n");
+    let safe = || print(chart.path(), &["--isolated", "--select", "missing-prestop-delay", "--diff"]);
+    assert_ne!(safe(), b"");
+    write("Chart.yaml", "apiVersion: v2\nname: web\nversion: 1.0.0\nhome: https://shop.net\n");
+    assert_eq!(safe(), b"");
+    assert!(diff(chart.path(), "missing-prestop-delay").contains("seconds: 10"));
 }
 
 #[test]

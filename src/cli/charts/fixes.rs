@@ -19,6 +19,7 @@ use super::outside::Outside;
 use super::run::Run;
 use super::{Plan, Planned, Texts};
 use crate::cli::helm::{Helm, Refusal};
+use crate::cli::origins::CHART;
 use crate::compose::Rendering;
 use crate::finding::{Edit, Fix};
 use crate::fix;
@@ -28,6 +29,9 @@ use crate::source::{SourceId, Sources};
 
 /// Why there is no fix.
 const UNPROVEN: &str = "no value or line of the chart would change just this";
+
+/// What `Chart.yaml` says only to strangers.
+const OF_PUBLISHED: &[&str] = &["home:", "icon:", "maintainers:", "sources:"];
 
 /// How often the renderings of a chart are made again for its repairs.
 const ATTEMPTS: usize = 16;
@@ -83,7 +87,7 @@ impl Plan {
         let sources = Sources::from(&*report.sources);
         let cache = if self.keeps { Cache::open() } else { None };
         let repair = |(folder, findings): (&Path, Vec<usize>)| {
-            let recipe = folder.join(crate::cli::origins::CHART);
+            let recipe = folder.join(CHART);
             let runs: Vec<usize> =
                 (0..).zip(&self.runs).filter(|(_, run)| run.reads(&recipe)).map(|(run, _)| run).collect();
             // What is not rendered cannot be compared.
@@ -209,12 +213,29 @@ impl Workshop<'_> {
                 applicability = applicability.min(*limit);
                 edits.extend(way.iter().filter(|edit| !edits.contains(edit)).cloned().collect::<Vec<_>>());
             }
+            if edits.iter().any(|edit| self.may_meet_values_of_others(edit)) {
+                applicability = applicability.min(Applicability::Unsafe);
+            }
             edits.sort_by_key(|edit| edit.span);
             if let Some(fix) = fixes.get_mut(number) {
                 *fix = Some(Fix { title: task.title.clone(), applicability, edits });
             }
         }
         fixes
+    }
+
+    /// Whether an edit gives a hook to all who install a chart that is published. Helm puts theirs beside it, and their grace
+    /// period or their cluster may not do for it.
+    fn may_meet_values_of_others(&self, edit: &Edit) -> bool {
+        let Some(file) = self.sources.get(edit.span.source).map(|source| Path::new(source.location())) else {
+            return false;
+        };
+        let is_published = |folder: &Path| {
+            let recipe = self.plan.texts.read(&folder.join(CHART)).unwrap_or_default();
+            recipe.lines().any(|line| OF_PUBLISHED.iter().any(|key| line.starts_with(key)))
+        };
+        let has_it = |folder: &&Path| file == folder.join("values.yaml") || file.starts_with(folder.join("templates"));
+        edit.text.contains("preStop") && file.ancestors().find(has_it).is_some_and(is_published)
     }
 
     fn run<'r>(&'r self, run: usize, texts: &'r Texts) -> Result<Run<'r>, Refusal> {

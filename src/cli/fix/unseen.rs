@@ -20,14 +20,16 @@ use crate::rule::Group;
 /// How the names of such files end, unless they are scripts or pipelines.
 const ENDINGS: &[&str] = &["yaml", "yml", "gotmpl", "tmpl", "tpl", "template", "j2", "tf", "hcl"];
 
-/// The keys by which programs are told which chart to install, in small letters.
-const OF_CHARTS: &[&str] = &["chart", "chartpath", "chart_ref"];
+/// The keys by which programs are told which chart to install.
+const OF_CHARTS: &[&str] = &["chart", "chartPath", "chart_ref"];
 
 /// Such files, by the repositories that they are in.
 pub(super) struct Unseen {
     /// The files that charts are rendered with.
     rendered: BTreeSet<PathBuf>,
     changes: BTreeMap<PathBuf, Vec<Change>>,
+    /// Those for which a fix was left out.
+    pub(super) in_the_way: BTreeSet<String>,
 }
 
 /// What a file does, and where it is in its repository.
@@ -37,8 +39,8 @@ struct Change {
 }
 
 enum Effect {
-    /// It gives values to a chart whose folder is called by one of these words.
-    Values(BTreeSet<String>),
+    /// It gives values to the chart in a folder of this name; to any, where a variable names it.
+    Values(Option<String>),
     /// It patches an object whose kind and name are among these.
     Patch(BTreeSet<String>),
     /// It makes budgets in the cluster.
@@ -47,7 +49,7 @@ enum Effect {
 
 impl Unseen {
     pub(super) fn new(rendered: BTreeSet<PathBuf>) -> Self {
-        Self { rendered, changes: BTreeMap::new() }
+        Self { rendered, changes: BTreeMap::new(), in_the_way: BTreeSet::new() }
     }
 
     /// Takes away the fixes that such a file may meet. To spell a field as it was meant is right with any of them.
@@ -63,6 +65,7 @@ impl Unseen {
             let Some(Change { file, .. }) = changes.iter().find(|it| it.effect.meets(diagnostic, &charts)) else {
                 continue;
             };
+            self.in_the_way.insert(file.clone());
             let finding = &mut diagnostic.finding;
             (finding.fix, finding.repair) = (None, None);
             finding.by_hand = Some("a file that is not built here may change the same");
@@ -75,7 +78,7 @@ impl Effect {
     /// `charts` are the names of the folders of those that the finding is in.
     fn meets(&self, diagnostic: &Diagnostic, charts: &[String]) -> bool {
         match self {
-            Self::Values(words) => charts.iter().any(|chart| words.contains(chart)),
+            Self::Values(named) => charts.iter().any(|chart| named.as_ref().is_none_or(|named| named == chart)),
             Self::Patch(words) => {
                 diagnostic.object.as_ref().is_some_and(|it| words.contains(&it.kind) && words.contains(&it.name))
             }
@@ -93,49 +96,76 @@ fn changes_in(top: &Path, rendered: &BTreeSet<PathBuf>) -> Vec<Change> {
         let name = name_of(&file);
         let may_be_one = is_of_tasks(&name) || name.rsplit_once('.').is_some_and(|(_, end)| ENDINGS.contains(&end));
         let Some(text) = may_be_one.then(|| read(&file)).flatten() else { continue };
-        let text = text.replace("\\\n", " ");
+        let text = text.replace('\r', "").replace("\\\n", " ");
         let path = slashes(file.strip_prefix(top).unwrap_or(&file)).into_owned();
-        let effects = text.split("\n---").filter_map(|document| effect(&file, document, rendered.contains(&file)));
+        let parts = text.split("\n---").flat_map(|document| document.split("\n}\n"));
+        let effects = parts.flat_map(|part| effects(&file, part, rendered.contains(&file)));
         changes.extend(effects.map(|effect| Change { file: path.clone(), effect }));
     }
     changes
 }
 
-/// What one document of a file does.
-fn effect(file: &Path, text: &str, is_rendered: bool) -> Option<Effect> {
+/// What one document of a file does, or one block of Terraform's.
+fn effects(file: &Path, text: &str, is_rendered: bool) -> Vec<Effect> {
     let has = |word: &str| text.contains(word);
-    if has("kyverno.io/") && has("generate:") && has("kind: PodDisruptionBudget") {
-        return Some(Effect::Budgets);
-    }
     let name = name_of(file);
-    let is_template_of_recipe = name.starts_with("kustomization.") && !is_kustomization(&name);
-    let patches_an_order =
-        has("kustomize.toolkit.fluxcd.io") && text.matches("patches:").count() > 1 && is_kustomization(&name);
-    let is_templated_order = has("kustomize:") && has("{{") && !has("ApplicationSet");
-    if has("patch")
-        && (name.starts_with(".argocd-source") || is_template_of_recipe || patches_an_order || is_templated_order)
-    {
-        return may_meet_a_fix(text).then(|| Effect::Patch(words(text).collect()));
+    if has("kyverno.io/") && has("generate:") && has("kind: PodDisruptionBudget") {
+        return vec![Effect::Budgets];
     }
     // What helmfile does to a rendering is not in it.
-    if is_rendered && !has("Patches:") {
-        return None;
+    if !may_meet_a_fix(text) || is_rendered && !has("Patches:") && !has("patches:") {
+        return Vec::new();
     }
-    let lines = text.lines().filter(|line| !line.trim_start().starts_with('#'));
-    let names_one = |line: &&str| {
-        let is_key = words(line).find(|word| word != "-").is_some_and(|key| OF_CHARTS.contains(&&*key.to_lowercase()));
-        let set = line.split_once("helm ").and_then(|(_, call)| call.split_once("--set"));
-        is_key && may_meet_a_fix(text) || set.is_some_and(|(_, values)| may_meet_a_fix(values))
+    let is_unbuilt = if is_kustomization(&name) {
+        // It patches the patches of an order.
+        has("kustomize.toolkit.fluxcd.io") && text.matches("patches:").count() > 1
+    } else {
+        let is_templated_order = has("kustomize:") && has("{{") && !has("ApplicationSet");
+        has("patches")
+            && (name.starts_with(".argocd-source") || name.starts_with("kustomization.") || is_templated_order)
     };
-    let mut charts: BTreeSet<String> = lines.filter(names_one).flat_map(|line| words(line).skip(1)).collect();
-    if name == "fleet.yaml" && may_meet_a_fix(text) {
-        charts.extend(file.parent().map(name_of));
+    if is_unbuilt {
+        return vec![Effect::Patch(words(text).map(str::to_owned).collect())];
     }
-    (!charts.is_empty()).then_some(Effect::Values(charts))
+    let own = || file.parent().map(name_of);
+    let mut charts: Vec<Option<String>> = if name == "fleet.yaml" { vec![own()] } else { Vec::new() };
+    let mut lines = text.lines().map(str::trim).filter(|line| !line.starts_with('#')).peekable();
+    while let Some(line) = lines.next() {
+        // A folded text has each option on a line of its own.
+        let options = std::iter::from_fn(|| lines.next_if(|next| next.starts_with("--")));
+        let command = std::iter::once(line).chain(options).collect::<Vec<_>>().join(" ");
+        let named = by_key(line).filter(|_| !is_rendered || has("Patches:")).or_else(|| by_command(&command));
+        charts.extend(named.map(|path| match words(path).last() {
+            Some(".") => own(),
+            last => last.filter(|last| !path.contains('$') || path.contains(&format!("/{last}"))).map(str::to_owned),
+        }));
+    }
+    charts.into_iter().map(Effect::Values).collect()
+}
+
+/// The chart of a line such as `chart: charts/shop`.
+fn by_key(line: &str) -> Option<&str> {
+    let (key, value) = line.trim_start_matches("- ").split_once([':', '='])?;
+    let value = value.split(" #").next().unwrap_or(value).trim();
+    let is_one = OF_CHARTS.iter().any(|known| key.trim().eq_ignore_ascii_case(known));
+    (is_one && !value.is_empty() && !value.starts_with(['[', '{'])).then_some(value)
+}
+
+/// The chart of a call of Helm, if its `--set` may meet a fix.
+fn by_command(command: &str) -> Option<&str> {
+    let (call, values) = command.split_once("--set")?;
+    let is_call = call.to_ascii_lowercase().contains("helm") && may_meet_a_fix(values);
+    let words: Vec<&str> = command.split_whitespace().map(|word| word.trim_matches(['"', '\''])).collect();
+    let is_path = |word: &str| word == "." || word.contains('/') || word.starts_with('$') && word.contains("CHART");
+    let mut pairs = words.iter().zip(words.iter().skip(1)).filter(|_| is_call);
+    let is_chart = |(before, word): &(&&str, &&str)| {
+        is_path(word) && !word.contains('=') && !word.ends_with("helm") && !["-f", "--values"].contains(before)
+    };
+    pairs.find(is_chart).map(|(_, word)| *word)
 }
 
 /// The words of a text, and the last folders of its paths.
-fn words(text: &str) -> impl Iterator<Item = String> {
+fn words(text: &str) -> impl Iterator<Item = &str> {
     let paths = text.split(|letter: char| !letter.is_alphanumeric() && !"-_./".contains(letter));
-    paths.filter_map(|path| path.rsplit('/').find(|name| !name.is_empty())).map(str::to_owned)
+    paths.filter_map(|path| path.rsplit('/').find(|name| !name.is_empty()))
 }

@@ -280,12 +280,20 @@ fn meets_unprinted(text: &str, edit: &Edit) -> bool {
     };
     let key =
         |line: &str| Some(line.get(column..)?.split_once(':')?.0.to_owned()).filter(|it| !it.starts_with([' ', '-']));
-    let is_written = |line: &&str| !line.trim().is_empty() && !line.trim_start().starts_with(['#', '{']);
+    let (before, behind) = (without_actions(before), without_actions(behind));
+    let is_written = |line: &&str| !line.trim().is_empty() && !line.trim_start().starts_with('#');
     let is_inside = |line: &&str| indent(line, 0) >= column && !line.starts_with("---");
     let above = before.lines().rev().filter(is_written).take_while(is_inside);
     let siblings: Vec<String> =
         above.chain(behind.lines().filter(is_written).take_while(is_inside)).filter_map(key).collect();
     new.filter_map(key).any(|key| siblings.contains(&key))
+}
+
+/// The literal text of a template.
+fn without_actions(text: &str) -> String {
+    let mut parts = text.split("{{");
+    let first = parts.next().unwrap_or("");
+    std::iter::once(first).chain(parts.filter_map(|part| Some(part.split_once("}}")?.1))).collect()
 }
 
 /// The column and the words of the first line in a piece of text that says something; what stands behind an action on its
