@@ -116,7 +116,7 @@ impl Withheld {
             known.writes(folder).files.iter().any(|written| written == path)
                 || path.strip_prefix(folder).is_ok_and(|inside| fetched().has(inside))
         };
-        written::is_rendered(path) || self.any_above(path, writes) || self.scripts.write(path)
+        written::has_source(path) || self.any_above(path, writes) || self.scripts.write(path)
     }
 
     /// Whether a path is in a folder that is not there, and that a script above it makes.
@@ -206,6 +206,8 @@ mod tests {
         ] {
             assert!(!Withheld::default().has(&at(path)), "{path}");
         }
+        fs::write(at("shop/scale.yaml.template"), "").unwrap();
+        assert!(Withheld::default().has(&at("shop/scale.yaml")));
         fs::write(at("shop/fetch.sh"), "curl -sSL $URL -o vendor/crds.yaml\n").unwrap();
         assert!(Withheld::default().has(&at("shop/vendor/crds.yaml")));
         assert!(!Withheld::default().has(&at("shop/crds.yaml")));

@@ -20,9 +20,15 @@ const DEEPEST: usize = 4;
 /// Where scripts are that write files in the folders beside them.
 const SCRIPTS: &[&str] = &["", "scripts", "hack"];
 
+/// Whether what a missing file is made of lies beside it: its template, or a chart.
+pub(super) fn has_source(path: &Path) -> bool {
+    const TEMPLATES: &[&str] = &["envsubst", "in", "j2", "template", "tmpl", "tpl"];
+    TEMPLATES.iter().any(|ending| path.with_added_extension(ending).is_file()) || is_rendered(path)
+}
+
 /// Whether a missing file lies beside a chart that is to be rendered into it. Kustomize does not read a chart in its own
 /// folder: a plugin of Argo CD or a post-renderer does `helm template . > all.yaml && kustomize build`.
-pub(super) fn is_rendered(path: &Path) -> bool {
+fn is_rendered(path: &Path) -> bool {
     let Some(folder) = path.parent().filter(|folder| folder.join(CHART).is_file()) else { return false };
     let kustomization = std::fs::read_to_string(folder.join("kustomization.yaml")).unwrap_or_default();
     !kustomization.is_empty() && !kustomization.contains("helmCharts:")

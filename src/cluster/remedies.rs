@@ -228,7 +228,14 @@ impl Cluster<'_> {
             && workload.kind == WorkloadKind::Deployment
             && !self.may_vote(workload);
         let written = workload.strategy.rolling.as_ref().and_then(|rolling| rolling.max_unavailable.known());
-        if is_brisk { written.cloned().unwrap_or(DEFAULT_PERCENT) } else { Amount::Count(1) }
+        // An update rounds a share down, a budget up.
+        let is_small =
+            |share: i64| rollouts.iter().all(|it| share.saturating_mul(it.replicas) <= it.replicas / 2 * 100);
+        match written.unwrap_or(&DEFAULT_PERCENT) {
+            _ if !is_brisk => Amount::Count(1),
+            Amount::Percent(share) if is_small(*share) => Amount::Percent(*share),
+            _ => Amount::Count(rollouts.iter().map(|it| it.unavailable).min().unwrap_or(1).max(1)),
+        }
     }
 
     /// A budget behind a workload, for the pods that the workload selects; `None` where that selects the pods of

@@ -55,8 +55,7 @@ pub(super) static OF_WORKLOAD: Mapping = Mapping::new(
     &["backoffLimit", "completions", "parallelism", "podManagementPolicy", "replicas", "revisionHistoryLimit",
         "selector", "serviceName", "template", "ttlSecondsAfterFinished", "volumeClaimTemplates"],
     &[],
-)
-.requiring(&["selector", "template"]);
+);
 /// What the object that makes the pods says about their updates.
 pub(super) static OF_UPDATES: Mapping = Mapping::new(
     &["minReadySeconds", "paused", "progressDeadlineSeconds", "strategy", "updateStrategy"],

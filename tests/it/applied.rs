@@ -158,6 +158,10 @@ fn the_only_field_of_a_block_is_found_in_the_patch_that_sets_it() {
     ];
     let found = first_finding("recreate-downtime", &files);
     assert_eq!((&found["file"], &found["line"]), (&"patch.yaml".into(), &6.into()));
+    let quiet =
+        base.replace("RollingUpdate", "RollingUpdate # lameduck: ignore[recreate-downtime] one version at a time");
+    let files = [files[0], ("web.yaml", &quiet), files[2], files[3]];
+    assert!(first_finding("recreate-downtime", &files).is_null(), "a comment in the base holds for it");
 }
 
 #[test]
@@ -167,6 +171,7 @@ fn argo_cd_applies_nothing_without_a_field_that_is_required() {
         (image, "{containers: [{name: web}], image: web}", "error"),
         (image, "{containers: [{name: web, image: web}], image: web}", "warning"),
         ("  selector: {matchLabels: {app: web}}\n", "  selecter: {matchLabels: {app: web}}\n", "error"),
+        (image, "{containers: [{name: web, image: web}], selector: {}}", "warning"),
         ("spec: {minAvailable", "Spec: {minAvailable", "warning"),
     ] {
         let web = guarded(3, "1").replace(right, wrong);

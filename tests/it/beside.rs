@@ -314,6 +314,18 @@ fn a_template_by_its_name_may_make_the_pods_of_a_service() {
 }
 
 #[test]
+fn a_template_beside_it_hides_no_slip_of_a_service_that_has_its_workload() {
+    let other = "---\napiVersion: apps/v1\nkind: Deployment\nmetadata:\n  name: moon\nspec:\n{% for part in parts %}\n";
+    let service = "---\napiVersion: v1\nkind: Service\nmetadata: {name: NAME}\nspec: {selector: {app: tidee}, ports: [{port: 80}]}\n";
+    let is_found = |name: &str| {
+        let all =
+            [&deployment("          image: example/tide:1"), "\n", &service.replace("NAME", name), other].concat();
+        !first_finding("service-selects-nothing", &[("k8s/all.yaml", &all)]).is_null()
+    };
+    assert_eq!([is_found("tide"), is_found("front")], [true, false]);
+}
+
+#[test]
 fn a_fix_that_writes_what_is_there_is_none() {
     let service = "apiVersion: v1\nkind: Service\nmetadata:\n  name: tide\nspec:\n  selector:\n    app: tide\n";
     let workload = "apiVersion: apps/v1\nkind: Deployment\nmetadata: {name: tide, labels: {app: tide, part: sea}}\nspec:\n  \

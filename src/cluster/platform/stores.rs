@@ -9,7 +9,7 @@ use super::alone::is_in_front;
 use super::data;
 use super::image::{Image, is_sidecar};
 use crate::cluster::{Cluster, ContainerRef, WorkloadRef};
-use crate::model::{EnvSource, EnvVar, Storage, Volume};
+use crate::model::{EnvSource, EnvVar, Mount, Storage, Volume};
 use crate::source::Span;
 
 /// A row of `data/stores.yaml`, where its fields are explained.
@@ -273,7 +273,13 @@ impl Cluster<'_> {
         let covered =
             |path: &str| own.filter(|(image, own)| own.hides(path, image)).map(|(_, own)| own.folder.as_str());
         let is_used = |path: &str| home_beside(path).is_none() && covered(path).is_none();
-        let Some(mount) = mounts.clone().find(|mount| is_used(&mount.path)).or_else(|| mounts.next()) else {
+        // Bitnami's charts mount the claim into an `emptyDir`.
+        let holds_others = |outer: &Mount| {
+            outer.volume.as_ref().and_then(volume_of).is_some_and(|volume| !lasts(volume))
+                && mounts.clone().any(|inner| inner.path != outer.path && is_within(&inner.path, &outer.path))
+        };
+        let used = mounts.clone().find(|mount| is_used(&mount.path) && !holds_others(mount));
+        let Some(mount) = used.or_else(|| mounts.next()) else {
             let elsewhere = volumes.iter().any(lasts) || container.workload.claim_templates > 0;
             let missed = || official.and_then(|image| mounted_elsewhere(container, system, &image, volumes));
             return if elsewhere { missed().map_or(Data::Unknown, Data::Missed) } else { Data::Nowhere(None) };

@@ -13,11 +13,13 @@ pub(super) const MAKERS: &[&str] =
 
 impl Cluster<'_> {
     /// Whether a template near an object may make pods that its selector matches. One with another name than anything that
-    /// the object speaks of makes others, unless it is in the same file, and no Job.
+    /// the object speaks of makes others, unless it is in the same file, is no Job, and no workload there has the object's name.
     pub(in crate::cluster) fn may_be_selected_later(&self, from: &Object, selector: &Selector) -> bool {
+        let is_here = |other: &Object| other.span.source == from.span.source;
+        let has_own = || self.workloads_named(from.name()).any(|workload| is_here(workload.object));
         self.unread_near(from, MAKERS).any(|unread| {
             let name = unread.name();
-            let is_beside = unread.span.source == from.span.source && !unread.kind.value.ends_with("Job");
+            let is_beside = is_here(unread) && !unread.kind.value.ends_with("Job") && !has_own();
             is_beside || name.is_empty() || name == from.name() || selector.wanted().any(|(_, value)| value == name)
         }) || self.is_mislabelled_for(from, selector)
             || selector

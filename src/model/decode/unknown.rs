@@ -151,10 +151,11 @@ fn is_missed(advice: &Advice, mapping: &Mapping, node: Node<'_>) -> bool {
     match advice {
         Advice::Write("spec") if node.get("kind").is_some_and(|it| it.value.value() == Value::Str(BUDGET)) => false,
         Advice::Write(name) => mapping.required.contains(name) && node.get(name).is_none(),
-        Advice::Move(place, (home, name)) => {
-            let list = place.strip_prefix("an item of ").and_then(|list| below(node, list.split(',').next()?));
-            let has_it = |list: Node<'_>| list.items().all(|item| item.get(name).is_some());
-            home.required.contains(name) && !list.is_some_and(has_it)
+        // What is above the node is not known here.
+        Advice::Move(place, (home, name)) if home.required.contains(name) => {
+            let lacks_it = |it: Node<'_>| it.value() == Value::Mapping && it.get(name).is_none();
+            let there = place.split('`').nth(1).and_then(|path| below(node, path));
+            there.is_some_and(|there| lacks_it(there) || there.items().any(lacks_it))
         }
         _ => false,
     }

@@ -94,6 +94,7 @@ pub(super) const OF_TRIALS: &[&str] = &[
     "sandbox",
     "qa",
     "uat",
+    "acceptance",
     "example",
     "examples",
     "doc",
