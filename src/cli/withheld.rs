@@ -36,6 +36,8 @@ struct Folder {
     is_sparse: bool,
     /// What its scripts write; looked up when first asked for.
     writes: OnceLock<Written>,
+    /// What the files are called that Terraform writes, if a repository begins here; likewise.
+    provisioned: OnceLock<Vec<String>>,
     /// What is brought into it, likewise.
     fetched: OnceLock<Fetched>,
     /// What its documents, scripts and pipelines say to build, likewise.
@@ -62,6 +64,7 @@ impl Folder {
             is_top,
             is_sparse,
             writes: OnceLock::new(),
+            provisioned: OnceLock::new(),
             fetched: OnceLock::new(),
             calls: OnceLock::new(),
         }
@@ -113,8 +116,10 @@ impl Withheld {
     fn is_written(&self, path: &Path) -> bool {
         let writes = |folder: &Path, known: &Folder| {
             let fetched = || known.fetched.get_or_init(|| Fetched::into_folder(folder));
+            let provisioned = || known.provisioned.get_or_init(|| written::by_terraform(folder));
             known.writes(folder).files.iter().any(|written| written == path)
                 || path.strip_prefix(folder).is_ok_and(|inside| fetched().has(inside))
+                || known.is_top && provisioned().iter().any(|name| path.ends_with(name))
         };
         written::has_source(path) || self.any_above(path, writes) || self.scripts.write(path)
     }
@@ -208,6 +213,12 @@ mod tests {
         }
         fs::write(at("shop/scale.yaml.template"), "").unwrap();
         assert!(Withheld::default().has(&at("shop/scale.yaml")));
+        fs::write(
+            at("shop/app/main.tf"),
+            "resource \"local_file\" \"a\" {\n  filename = \"${var.to}/store.yaml\"\n}\n",
+        )
+        .unwrap();
+        assert!(Withheld::default().has(&at("shop/store.yaml")));
         fs::write(at("shop/fetch.sh"), "curl -sSL $URL -o vendor/crds.yaml\n").unwrap();
         assert!(Withheld::default().has(&at("shop/vendor/crds.yaml")));
         assert!(!Withheld::default().has(&at("shop/crds.yaml")));

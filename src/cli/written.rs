@@ -101,6 +101,20 @@ fn made(text: &str) -> impl Iterator<Item = &str> {
     paths.filter_map(|path| path.trim_matches(['"', '\'', '/']).trim_end_matches(".git").rsplit('/').next())
 }
 
+/// The names of the files that the Terraform of a repository writes, or uploads.
+pub(super) fn by_terraform(top: &Path) -> Vec<String> {
+    let files = ignore::Walk::new(top).flatten().filter(|file| file.path().extension().is_some_and(|end| end == "tf"));
+    let name = |line: &str| {
+        let (key, path) = line.split_once('=')?;
+        let name = path.trim().trim_matches('"').rsplit('/').next()?;
+        ["destination", "filename"].contains(&key.trim()).then(|| name.to_owned())
+    };
+    files
+        .filter_map(|file| read(file.path()))
+        .flat_map(|text| text.lines().filter_map(name).collect::<Vec<_>>())
+        .collect()
+}
+
 /// All scripts of a project, each of which may write into any folder of it.
 #[derive(Default)]
 pub(super) struct Scripts {

@@ -283,13 +283,12 @@ impl<'s> Walk<'_, 's> {
     }
 
     /// Enters the items with a value. The real tool takes it for a pattern that may be found anywhere: `web` fits
-    /// `web-admin`, too.
+    /// `web-admin`, too, and a mapping that has it somewhere.
     fn enter_some(&mut self, node: &mut Node<'s>, key: &str, value: &str, rest: &[Part]) {
         let pattern = select::expression(value).ok();
         let fits = |item: &Node<'s>| {
             let found = if key.is_empty() { Some(item) } else { item.get(key) };
-            let is_it = |found: &Text<'_>| pattern.as_ref().is_some_and(|pattern| pattern.is_match(found));
-            found.and_then(Node::scalar).is_some_and(is_it)
+            found.zip(pattern.as_ref()).is_some_and(|(found, pattern)| says(found, &|text| pattern.is_match(text)))
         };
         let place = self.place;
         let Some(items) = node.items_mut() else { return };
@@ -317,6 +316,13 @@ impl<'s> Walk<'_, 's> {
         };
         Node { value, place: self.place }
     }
+}
+
+/// Whether a word of a value fits, however deep in it.
+fn says(node: &Node<'_>, fits: &dyn Fn(&str) -> bool) -> bool {
+    node.scalar().is_some_and(|text| fits(text))
+        || node.entries().iter().any(|entry| fits(&entry.key) || says(&entry.value, fits))
+        || node.items().iter().any(|item| says(item, fits))
 }
 
 /// Follows a path into a text that is itself YAML or JSON, as in the data of a ConfigMap.

@@ -15,7 +15,7 @@ use super::world::World;
 use super::{Fate, Worlds, causes, is_below, is_written_twice, orders};
 use crate::cluster::is_kustomization;
 use crate::compose::Rendering;
-use crate::compose::kustomize::{FINDS_NO, NamedAs, OUTSIDE};
+use crate::compose::kustomize::{FINDS_NO, NamedAs, OUTSIDE, STRANGE};
 use crate::compose::roots;
 use crate::finding::Label;
 use crate::join::{Join, both};
@@ -50,7 +50,18 @@ impl Worlds {
                 let as_it_counts = |problem: &Problem| {
                     if problem.message == OUTSIDE && *is_plain { without_option(problem) } else { problem.clone() }
                 };
-                let problems: Vec<Problem> = problems.map(as_it_counts).collect();
+                let is_dropped = |problem: &&Problem| {
+                    let is_own = |file: &&File| {
+                        file.id == problem.span.source
+                            && world.folder.as_deref() == Some(folder_of(file.source.location()))
+                    };
+                    problem.help.as_deref() == Some(STRANGE)
+                        && self.is_by_flux(world)
+                        && kustomizations.iter().any(is_own)
+                };
+                let (dropped, problems): (Vec<&Problem>, Vec<&Problem>) = problems.partition(is_dropped);
+                beside.extend(dropped.into_iter().map(dropped_by_flux));
+                let problems: Vec<Problem> = problems.into_iter().map(as_it_counts).collect();
                 self.problems.extend(problems);
             }
             self.open.extend(open.iter().cloned());
@@ -295,6 +306,13 @@ fn of_nobody(problem: &Problem, folder: &str) -> Problem {
         return problem.clone();
     }
     let message = format!("{}, but nothing names `{folder}`", problem.message);
+    Problem { kind: ProblemKind::Outside, message, ..problem.clone() }
+}
+
+/// An unknown field of the kustomization that Flux is told to build: it writes that file anew, with what it knows of it.
+/// Source: `fluxcd/pkg/kustomize`, `Generator.WriteFile`.
+fn dropped_by_flux(problem: &Problem) -> Problem {
+    let message = format!("{}: Flux drops it before it builds", problem.message);
     Problem { kind: ProblemKind::Outside, message, ..problem.clone() }
 }
 
