@@ -25,6 +25,7 @@ use crate::join::{by_parts, in_turn};
 use crate::model::{DROPPED, Object};
 use crate::report::{Built, ObjectName, Root};
 use crate::rule;
+use crate::rules::RULES;
 use crate::source::{SourceId, Span};
 use carry::Carrier;
 use evidence::Evidence;
@@ -193,12 +194,14 @@ impl Project<'_> {
                 let unknown = found.iter_mut().filter(|(rule, _)| rule.id == "misspelled-field");
                 unknown.for_each(|(_, it)| it.severity = it.severity.or(Some(Severity::Warning)));
             }
+            let blames_patches = RULES.iter().any(|rule| rule.id == "patch-without-effect" && config.selects(rule));
             let places = found.iter().map(|(_, finding)| finding.span);
             let located = locate::locate(places, |_| Some(&first.file), self.fields);
             for (found, (_, path, _)) in found.into_iter().zip(located) {
                 let container = project.cluster.container_name(found.1.subject);
                 let reason = weigh::reason(&project.cluster, found.0, &found.1, &elsewhere);
-                let carried = carriers.iter().map(|carrier| {
+                let is_news = |carrier: &&Carrier<'_>| !(blames_patches && carrier.is_left_by_patch(&found));
+                let carried = carriers.iter().filter(is_news).map(|carrier| {
                     let mut instance = carrier.carry(&found, container.clone(), &path);
                     if let Some(reliance) = &reason {
                         weigh::explain(found.0, &mut instance.found.1, reliance);

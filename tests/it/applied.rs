@@ -192,3 +192,38 @@ fn no_number_of_pods_is_written_that_argo_cd_is_told_to_ignore() {
     assert!(has_fix(&order));
     assert!(!has_fix(&(order + "  ignoreDifferences: [{kind: Deployment, jsonPointers: [/spec/replicas]}]\n")));
 }
+
+#[test]
+fn a_strategy_that_a_patch_leaves_half_changed_is_one_error() {
+    let base =
+        guarded(3, "1").replace("  replicas: 3\n", "  replicas: 3\n  strategy: {rollingUpdate: {maxSurge: 1}}\n");
+    let patch = "{apiVersion: apps/v1, kind: Deployment, metadata: {name: web}, spec: {strategy: {type: Recreate}}}\n";
+    let recipe = "resources: [web.yaml]\npatches: [{path: patch.yaml}]\n";
+    let folder = project(&[("kustomization.yaml", recipe), ("web.yaml", &base), ("patch.yaml", patch)]);
+    for (argument, rule) in [
+        (".", "patch-without-effect"),
+        ("web.yaml", "patch-without-effect"),
+        ("--ignore=patch-without-effect", "update-strategy-rejected"),
+    ] {
+        let (_, report, _) = run(&folder, &["--output-format=concise", argument]);
+        assert!(report.matches(": error[").count() == 1 && report.contains(rule), "{argument}: {report}");
+    }
+}
+
+#[test]
+fn flux_drops_a_strange_field_of_the_kustomization_that_it_begins_with() {
+    let order =
+        "apiVersion: kustomize.toolkit.fluxcd.io/v1\nkind: Kustomization\nmetadata: {name: web}\nspec: {path: ./web}\n";
+    for (own, inner, severity) in
+        [("dependsOn: []", "", "info"), ("resource: []", "", "error"), ("", "dependsOn: []", "error")]
+    {
+        let (own, inner) = (format!("resources: [base]\n{own}\n"), format!("resources: [web.yaml]\n{inner}\n"));
+        let files = [
+            ("flux.yaml", order),
+            ("web/kustomization.yaml", &own),
+            ("web/base/kustomization.yaml", &inner),
+            ("web/base/web.yaml", SERVICE),
+        ];
+        assert_eq!(first_finding("kustomization-refused", &files)["severity"], severity, "{own}{inner}");
+    }
+}

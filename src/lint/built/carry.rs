@@ -10,6 +10,7 @@ use crate::finding::{Finding, Label, Severity};
 use crate::lint::project::Found;
 use crate::lint::worlds::world::World;
 use crate::lint::{Project, locate};
+use crate::model::{Problem, ProblemKind};
 use crate::repair::{self, Change, Repair, Target};
 use crate::report::{Built, Root, Wish};
 use crate::source::{SourceId, Span};
@@ -86,6 +87,15 @@ impl Carrier<'_> {
             keys,
         };
         Instance { found: (rule, Box::new(carried)), object: written.or(object), container, built }
+    }
+
+    /// Whether a finding is about a strategy of which a patch has left a part behind: that is said of the patch.
+    pub(super) fn is_left_by_patch(&self, (rule, finding): &Found) -> bool {
+        let leaves_it = |problem: &Problem| {
+            problem.kind == ProblemKind::WithoutEffect
+                && problem.related.as_ref().is_some_and(|(left, _)| *left == self.world.origin(finding.span))
+        };
+        rule.id == "update-strategy-rejected" && self.world.rendering.problems.iter().any(leaves_it)
     }
 
     /// The files that decided something of an object.
