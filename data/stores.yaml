@@ -143,6 +143,7 @@
   begins_in: a folder in its working directory
   variables: [ETCD_DATA_DIR]
   flags: [--data-dir]
+  waits: true
   without: [etcdctl, etcdutl]
   source: https://github.com/etcd-io/etcd/issues/6750
 

@@ -291,6 +291,22 @@ impl<'t> Node<'t> {
         self.item_ids().partition_point(|&id| self.tree.node(id).start <= offset).checked_sub(1)
     }
 
+    /// The nearest mapping that it is written in.
+    pub(crate) fn mapping_above(self) -> Option<Self> {
+        let (mut node, mut above) = (self.tree.root(), None);
+        let place = self.text_span();
+        while node.id != self.id {
+            let holds = |inner: &Self| !inner.is_aliased() && inner.text_span().contains(place);
+            if node.value() == Value::Mapping {
+                above = Some(node);
+                node = node.entries().map(|entry| entry.value).find(holds)?;
+            } else {
+                node = node.items_from(node.item_at(place.start)?).next().filter(holds)?;
+            }
+        }
+        above
+    }
+
     /// The number, if it is an integer beyond `i64` that JSON can still write exactly.
     pub(super) fn unsigned(self) -> Option<u64> {
         match self.data().kind {

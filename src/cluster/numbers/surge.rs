@@ -41,7 +41,8 @@ impl Cluster<'_> {
     pub fn stops_all_to_update(&self, workload: WorkloadRef<'_>) -> bool {
         let replicas = self.replicas_of(workload);
         let mut rollouts = self.rollouts_of(workload).peekable();
-        replicas.declared.max(replicas.lowest).is_some_and(|pods| pods > 1)
+        let most = self.most_replicas(workload).map(|(most, _)| most);
+        replicas.declared.max(replicas.lowest).max(most).is_some_and(|pods| pods > 1)
             && (self.strategy_of(workload) == StrategyKind::Recreate
                 || rollouts.peek().is_some() && rollouts.all(|numbers| numbers.available() == 0))
     }

@@ -113,7 +113,8 @@ impl Cluster<'_> {
     /// `sleep`, which needs no program.
     pub fn sleep_instead(&self, container: ContainerRef<'_>, meant: Duration) -> Option<String> {
         let advice = self.advise_delay(container, whole_seconds(meant));
-        self.may_use(Feature::NativeSleep).then(|| advice.replacen("add", "write", 1))
+        self.may_use(Feature::NativeSleep)
+            .then(|| advice.replacen("add", "write", 1).replacen("` to container", "` in container", 1))
     }
 
     /// What to write instead of a native sleep where Kubernetes does not know it.

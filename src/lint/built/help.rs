@@ -43,7 +43,9 @@ impl Carrier<'_> {
             }
             return format!("{help}{there}");
         }
-        match nulls(repair.into_iter().flat_map(Repair::removed)) {
+        let text = self.project.file(base).and_then(File::whole_text);
+        let comes_back = |key: &&str| text.is_none_or(|text| text.contains(key));
+        match nulls(repair.into_iter().flat_map(Repair::removed).filter(comes_back)) {
             Some(nulls) => format!("{help} (in this patch, with {nulls})"),
             None => help,
         }

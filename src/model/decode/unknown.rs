@@ -7,6 +7,8 @@ use crate::model::read::{Problem, ProblemKind};
 use crate::model::spelling::{self, Advice};
 use crate::yaml::{Entry, Node, Value};
 
+const TWICE: &str = "it is written where it belongs, too";
+
 impl Reader {
     /// The fields of a mapping, of which one may also have been meant for a mapping inside it, or be said elsewhere.
     pub(in crate::model) fn fields_below<'t>(
@@ -26,11 +28,19 @@ impl Reader {
                 Some(Advice::Move(place, _))
                     if below(at.node, &place).is_some_and(|it| it.get(entry.key).is_some()) =>
                 {
-                    Advice::Remove("it is written where it belongs, too")
+                    Advice::Remove(TWICE)
                 }
                 Some(Advice::Move(place, home)) => {
+                    let is_up = place.split(['`', '.']).nth(1).is_none_or(|first| !mapping.knows(first));
+                    let above = || at.node.mapping_above()?.get(entry.key).filter(|_| is_up);
                     if let Some(reason) = said(&entry) {
                         Advice::Drop(reason)
+                    } else if let Some(other) = above() {
+                        if other.value.to_json() == entry.value.to_json() {
+                            Advice::Remove(TWICE)
+                        } else {
+                            Advice::Replace("where it belongs there is one already: make one of the two there")
+                        }
                     } else {
                         let found = (entry, Advice::Move(place.clone(), home));
                         match misplaced.iter_mut().find(|(known, _)| *known == place) {
