@@ -60,7 +60,7 @@ impl Fixing<'_> {
         let mut outcome = fix::in_rounds(sift(report), least, |texts| sift(self.lint_again(texts)));
         say_what_is_left(&left, least);
         for file in &unseen.in_the_way {
-            terminal::tell(&format!("left out fixes that `{file}` may meet: it is not built here"));
+            terminal::tell(&format!("left out fixes: `{file}` may set the same fields"));
         }
         outcome.report.diagnostics.append(&mut left);
         outcome.report.sort();

@@ -219,6 +219,9 @@ mod tests {
         )
         .unwrap();
         assert!(Withheld::default().has(&at("shop/store.yaml")));
+        let others = "data \"a\" \"b\" {\n  filename = \"store.yaml\"\n}\nresource \"a\" \"b\" {\n  destination = \"/tmp/\"\n}\n";
+        fs::write(at("shop/app/main.tf"), others).unwrap();
+        assert!(!Withheld::default().has(&at("shop/store.yaml")));
         fs::write(at("shop/fetch.sh"), "curl -sSL $URL -o vendor/crds.yaml\n").unwrap();
         assert!(Withheld::default().has(&at("shop/vendor/crds.yaml")));
         assert!(!Withheld::default().has(&at("shop/crds.yaml")));

@@ -107,12 +107,13 @@ pub(super) fn by_terraform(top: &Path) -> Vec<String> {
     let name = |line: &str| {
         let (key, path) = line.split_once('=')?;
         let name = path.trim().trim_matches('"').rsplit('/').next()?;
-        ["destination", "filename"].contains(&key.trim()).then(|| name.to_owned())
+        (["destination", "filename"].contains(&key.trim()) && !name.is_empty()).then(|| name.to_owned())
     };
-    files
-        .filter_map(|file| read(file.path()))
-        .flat_map(|text| text.lines().filter_map(name).collect::<Vec<_>>())
-        .collect()
+    let names = |text: String| {
+        let resources = text.split("\n}").filter(|block| !block.lines().any(|line| line.starts_with("data ")));
+        resources.flat_map(str::lines).filter_map(name).collect::<Vec<_>>()
+    };
+    files.filter_map(|file| read(file.path())).flat_map(names).collect()
 }
 
 /// All scripts of a project, each of which may write into any folder of it.

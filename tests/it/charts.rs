@@ -587,7 +587,7 @@ fn no_fix_breaks_values_that_another_program_gives() {
     write("charts/web/templates/web.yaml", &web_with(HOOK));
     write("charts/web/values.yaml", "lifecycle: {}\n");
     write("others.sh", "helm install -n web cache bitnami/redis --set lifecycle.exec=x\n");
-    write("matrix.yml", "strategy:\n  matrix:\n    chart: [web]\n");
+    write("matrix.yml", "strategy:\n  matrix:\n    chart: [web]\nwith:\n  chart: ${{ matrix.chart }}\n");
     let of_registry = release("  values: {KEY: {}}\n")
         .replace("chart: {spec: {chart: charts/web,", "chart:\n    spec:\n      chart: web\n#");
     for (file, text) in [
@@ -598,6 +598,7 @@ fn no_fix_breaks_values_that_another_program_gives() {
         ),
         ("deploy.yml", "run: >\r\n  $HELM upgrade shop \"$CHART_DIR\"\r\n  --set KEY.exec=x\r\n"),
         ("charts/web/up.sh", "helm upgrade -f ../a/b.yaml shop . --set KEY.exec=x\n"),
+        ("up.sh", "helm upgrade --install --kubeconfig ~/.kube/prod shop web --set KEY.exec=x\n"),
         ("skaffold.yaml", "releases:\n  - chartPath: charts/web\n    setValues: {KEY: 5}\n"),
         ("charts/web/fleet.yaml", "helm: {values: {KEY: {}}}\n"),
         ("release.yaml", &of_registry),

@@ -39,8 +39,10 @@ struct Change {
 }
 
 enum Effect {
-    /// It gives values to the chart in a folder of this name; to any, where a variable names it.
-    Values(Option<String>),
+    /// It gives values to the chart in a folder of this name.
+    Values(String),
+    /// It gives them to a chart that it does not name.
+    AnyValues,
     /// It patches an object whose kind and name are among these.
     Patch(BTreeSet<String>),
     /// It makes budgets in the cluster.
@@ -68,7 +70,7 @@ impl Unseen {
             self.in_the_way.insert(file.clone());
             let finding = &mut diagnostic.finding;
             (finding.fix, finding.repair) = (None, None);
-            finding.by_hand = Some("a file that is not built here may change the same");
+            finding.by_hand = Some("another program may set the same fields");
             finding.help = finding.help.take().map(|help| format!("{help}; see what `{file}` makes of it"));
         }
     }
@@ -78,7 +80,8 @@ impl Effect {
     /// `charts` are the names of the folders of those that the finding is in.
     fn meets(&self, diagnostic: &Diagnostic, charts: &[String]) -> bool {
         match self {
-            Self::Values(named) => charts.iter().any(|chart| named.as_ref().is_none_or(|named| named == chart)),
+            Self::Values(named) => charts.contains(named),
+            Self::AnyValues => !charts.is_empty(),
             Self::Patch(words) => {
                 diagnostic.object.as_ref().is_some_and(|it| words.contains(&it.kind) && words.contains(&it.name))
             }
@@ -98,8 +101,9 @@ fn changes_in(top: &Path, rendered: &BTreeSet<PathBuf>) -> Vec<Change> {
         let Some(text) = may_be_one.then(|| read(&file)).flatten() else { continue };
         let text = text.replace('\r', "").replace("\\\n", " ");
         let path = slashes(file.strip_prefix(top).unwrap_or(&file)).into_owned();
-        let parts = text.split("\n---").flat_map(|document| document.split("\n}\n"));
-        let effects = parts.flat_map(|part| effects(&file, part, rendered.contains(&file)));
+        // Blocks of Terraform have to do with one another where they share values.
+        let end = if text.contains("local.") || !name.contains(".tf") { "\n---" } else { "\n}\n" };
+        let effects = text.split(end).flat_map(|part| effects(&file, part, rendered.contains(&file)));
         changes.extend(effects.map(|effect| Change { file: path.clone(), effect }));
     }
     changes
@@ -112,56 +116,69 @@ fn effects(file: &Path, text: &str, is_rendered: bool) -> Vec<Effect> {
     if has("kyverno.io/") && has("generate:") && has("kind: PodDisruptionBudget") {
         return vec![Effect::Budgets];
     }
-    // What helmfile does to a rendering is not in it.
-    if !may_meet_a_fix(text) || is_rendered && !has("Patches:") && !has("patches:") {
+    if !may_meet_a_fix(text) {
         return Vec::new();
     }
-    let is_unbuilt = if is_kustomization(&name) {
-        // It patches the patches of an order.
-        has("kustomize.toolkit.fluxcd.io") && text.matches("patches:").count() > 1
-    } else {
-        let is_templated_order = has("kustomize:") && has("{{") && !has("ApplicationSet");
-        has("patches")
-            && (name.starts_with(".argocd-source") || name.starts_with("kustomization.") || is_templated_order)
-    };
-    if is_unbuilt {
+    if has_unbuilt_patches(&name, text) {
         return vec![Effect::Patch(words(text).map(str::to_owned).collect())];
     }
-    let own = || file.parent().map(name_of);
-    let mut charts: Vec<Option<String>> = if name == "fleet.yaml" { vec![own()] } else { Vec::new() };
-    let mut lines = text.lines().map(str::trim).filter(|line| !line.starts_with('#')).peekable();
-    while let Some(line) = lines.next() {
-        // A folded text has each option on a line of its own.
-        let options = std::iter::from_fn(|| lines.next_if(|next| next.starts_with("--")));
-        let command = std::iter::once(line).chain(options).collect::<Vec<_>>().join(" ");
-        let named = by_key(line).filter(|_| !is_rendered || has("Patches:")).or_else(|| by_command(&command));
-        charts.extend(named.map(|path| match words(path).last() {
-            Some(".") => own(),
-            last => last.filter(|last| !path.contains('$') || path.contains(&format!("/{last}"))).map(str::to_owned),
-        }));
+    // What helmfile's `strategicMergePatches` do is not in a rendering.
+    if is_rendered && !has("Patches:") {
+        return Vec::new();
     }
-    charts.into_iter().map(Effect::Values).collect()
+    let by_fleet = file.parent().filter(|_| name == "fleet.yaml").map(name_of);
+    let by_keys = text.lines().filter(|_| !is_of_tasks(&name) || name.starts_with("skaffold")).filter_map(by_key);
+    let named = by_fleet.into_iter().chain(by_keys).map(Effect::Values);
+    named.chain(commands(text).filter_map(|command| by_command(&command))).collect()
+}
+
+fn has_unbuilt_patches(name: &str, text: &str) -> bool {
+    let has = |word: &str| text.contains(word);
+    if is_kustomization(name) {
+        // It patches the patches of an order.
+        return has("kustomize.toolkit.fluxcd.io") && text.matches("patches:").count() > 1;
+    }
+    let is_templated_order = has("kustomize:") && has("{{") && !has("ApplicationSet");
+    has("patches") && (name.starts_with(".argocd-source") || name.starts_with("kustomization.") || is_templated_order)
 }
 
 /// The chart of a line such as `chart: charts/shop`.
-fn by_key(line: &str) -> Option<&str> {
-    let (key, value) = line.trim_start_matches("- ").split_once([':', '='])?;
+fn by_key(line: &str) -> Option<String> {
+    let (key, value) = line.trim_start_matches([' ', '-']).split_once([':', '='])?;
     let value = value.split(" #").next().unwrap_or(value).trim();
-    let is_one = OF_CHARTS.iter().any(|known| key.trim().eq_ignore_ascii_case(known));
-    (is_one && !value.is_empty() && !value.starts_with(['[', '{'])).then_some(value)
+    (OF_CHARTS.contains(&key.trim()) && !value.starts_with(['[', '{'])).then(|| folder_named(value))?
 }
 
-/// The chart of a call of Helm, if its `--set` may meet a fix.
-fn by_command(command: &str) -> Option<&str> {
+/// The lines of a text, each with the options that a folded text has on lines of their own.
+fn commands(text: &str) -> impl Iterator<Item = String> {
+    let mut lines = text.lines().map(str::trim).filter(|line| !line.starts_with('#')).peekable();
+    std::iter::from_fn(move || {
+        let first = lines.next()?;
+        let options = std::iter::from_fn(|| lines.next_if(|next| next.starts_with('-') && !next.starts_with("- ")));
+        Some(std::iter::once(first).chain(options).collect::<Vec<_>>().join(" "))
+    })
+}
+
+/// What a call of Helm does, if its `--set` may meet a fix.
+fn by_command(command: &str) -> Option<Effect> {
+    const VERBS: &[&str] = &["install", "template", "upgrade"];
+    const SWITCHES: &[&str] = &["--atomic", "--create-namespace", "--debug", "--force", "--install", "--wait", "-i"];
     let (call, values) = command.split_once("--set")?;
-    let is_call = call.to_ascii_lowercase().contains("helm") && may_meet_a_fix(values);
-    let words: Vec<&str> = command.split_whitespace().map(|word| word.trim_matches(['"', '\''])).collect();
-    let is_path = |word: &str| word == "." || word.contains('/') || word.starts_with('$') && word.contains("CHART");
-    let mut pairs = words.iter().zip(words.iter().skip(1)).filter(|_| is_call);
-    let is_chart = |(before, word): &(&&str, &&str)| {
-        is_path(word) && !word.contains('=') && !word.ends_with("helm") && !["-f", "--values"].contains(before)
-    };
-    pairs.find(is_chart).map(|(_, word)| *word)
+    if !call.to_ascii_lowercase().contains("helm") || !may_meet_a_fix(values) {
+        return None;
+    }
+    let words: Vec<&str> = command.split_whitespace().skip_while(|word| !VERBS.contains(word)).collect();
+    let takes_value = |word: &str| word.starts_with('-') && !word.contains('=') && !SWITCHES.contains(&word);
+    let pairs = words.iter().zip(words.iter().skip(1));
+    // The release, and then its chart.
+    let (_, chart) = pairs.filter(|(before, word)| !takes_value(before) && !word.starts_with('-')).take(2).last()?;
+    Some(folder_named(chart).map_or(Effect::AnyValues, Effect::Values))
+}
+
+/// The last folder of a path; `None` where only a variable or the working directory tells.
+fn folder_named(path: &str) -> Option<String> {
+    let last = words(path).last().filter(|last| *last != ".")?;
+    (!path.contains(['$', '}']) || path.contains(&format!("/{last}"))).then(|| last.to_owned())
 }
 
 /// The words of a text, and the last folders of its paths.
