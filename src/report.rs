@@ -100,9 +100,10 @@ pub struct Built {
     pub roots: Vec<Root>,
     /// How many of them use the file that the finding is in.
     pub of: usize,
-    /// Places in the files that are around the finding's in what was built: a comment there means it, too. In
-    /// another file only an empty one counts, where a field stood that was all of its mapping.
+    /// Places in the files that are around the finding's in what was built: a comment there means it, too.
     pub(crate) around: Vec<Span>,
+    /// The mapping of a base whose only field the finding is about, where a patch has set that: the same holds there.
+    pub(crate) patched: Option<Span>,
     /// Annotations that keep it quiet.
     pub(crate) annotations: Vec<Span>,
     /// The field in what was built; empty where nobody asks for fields.

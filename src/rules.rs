@@ -674,7 +674,7 @@ pub static RULES: &[Rule] = &[
         group: Group::Input,
         severity: Severity::Error,
         enabled: true,
-        fix: None,
+        fix: Some(Applicability::Unsafe),
         since: "0.1.0",
         replaces: &["object-rejected"],
         page: include_str!("../rules/patch-without-effect.md"),

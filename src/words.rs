@@ -12,6 +12,9 @@ mod near_miss;
 pub(crate) use crate::model::{kubectl, resource};
 pub(crate) use near_miss::Stray;
 
+/// What is said of a label of pods for which their selector has another value.
+pub(crate) const OF_THE_PODS: &str = "what the pods have";
+
 /// `1 replica`, `3 replicas`
 pub(crate) fn count(number: impl Copy + Display + PartialEq + From<u8>, noun: &str) -> String {
     if number == 1.into() { format!("1 {noun}") } else { format!("{number} {noun}s") }

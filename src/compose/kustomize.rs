@@ -43,7 +43,6 @@ use std::collections::BTreeSet;
 pub use self::accumulate::Kustomize;
 pub(crate) use self::files::join;
 pub use self::files::{Files, Found, Links};
-pub(crate) use self::format::STRANGE;
 pub use self::load::{EMPTY, Named, NamedAs};
 pub use self::object::Object;
 pub use self::orders::Order;

@@ -71,7 +71,7 @@ impl Places {
     }
 
     /// Whether a piece is a mapping of a single key and a single value, which another place has decided.
-    pub(crate) fn is_decided_elsewhere(&self, piece: &Piece) -> bool {
+    fn is_decided_elsewhere(&self, piece: &Piece) -> bool {
         let from = self.0.partition_point(|other| other.end <= piece.start);
         matches!(self.0.get(from..from + 3), Some([key, value, mapping])
             if mapping == piece && key.start == piece.start && value.end == piece.end && !piece.place.contains(value.place))

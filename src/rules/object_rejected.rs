@@ -1,6 +1,7 @@
 use crate::cluster::{Cluster, Feature, Of, Rejection, WorkloadRef, ZeroRejection, select_new};
 use crate::finding::{Finding, Severity};
 use crate::model::{Actions, Autoscaler, Spanned};
+use crate::words::OF_THE_PODS;
 
 pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
     for workload in cluster.workloads() {
@@ -91,7 +92,7 @@ fn finding(workload: WorkloadRef<'_>, rejection: &Rejection<'_>) -> Finding {
             // A kustomization may have written it.
             let other = missed.and_then(|(key, _)| labels.get(key)?.value.place());
             let finding = match (other, labels.block.as_ref()) {
-                (Some(other), _) => finding.because(other, "what the pods have"),
+                (Some(other), _) => finding.because(other, OF_THE_PODS),
                 (None, Some(block)) => finding.because(block.key, "the labels of the pods"),
                 (None, None) => finding,
             };

@@ -29,10 +29,11 @@ fn a_fixed_bad_is_its_good() {
             }
             continue;
         };
-        let good = block(rule.page, "## Good");
+        let good = file("bad.yaml", block(rule.page, "## Good"));
         let (fixed, outcome) = fixed(&bad, &config, applicability);
-        if fixed[0].1 != good {
-            faults += &format!("{}: {applicability:?} fixes make\n{}", rule.id, fixed[0].1);
+        if fixed != good {
+            let texts: Vec<&str> = fixed.iter().map(|(_, text)| text.as_str()).collect();
+            faults += &format!("{}: {applicability:?} fixes make\n{}", rule.id, texts.concat());
         }
         if outcome.report.diagnostics.iter().any(|diagnostic| diagnostic.rule.id == rule.id) {
             faults += &format!("{}: what is fixed is found again\n", rule.id);

@@ -256,9 +256,6 @@ pub(super) fn check<'s>(node: &mut Node<'s>, shape: &Shape, input: Input<'s>, pr
 /// How the message about an unknown field begins.
 pub(super) const UNKNOWN: &str = "there is no field";
 
-/// The help for one that resembles none.
-pub(crate) const STRANGE: &str = "remove it: `kustomize build` accepts no unknown field";
-
 /// Says of an unknown field that older versions take it, so that what they build counts as well.
 /// Source: <https://github.com/kubernetes-sigs/kustomize/pull/5550>.
 pub(super) fn is_new(problem: &mut Problem) {
@@ -281,7 +278,7 @@ fn unknown(entry: &Entry<'_>, fields: &[(&str, Shape)]) -> Problem {
     let may_be = |shape: &Shape| !matches!((shape, &entry.value.value), (List(Text), Value::Map(_)));
     match near::nearest(&entry.key, fields.iter().filter(|(_, shape)| may_be(shape)).map(|(name, _)| *name)) {
         Some(name) => help(problem, format!("write `{name}`")),
-        None => help(problem, STRANGE),
+        None => help(problem, "remove it: `kustomize build` accepts no unknown field"),
     }
 }
 

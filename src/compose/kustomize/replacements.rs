@@ -288,6 +288,7 @@ impl<'s> Walk<'_, 's> {
         let pattern = select::expression(value).ok();
         let fits = |item: &Node<'s>| {
             let found = if key.is_empty() { Some(item) } else { item.get(key) };
+            let found = found.filter(|found| found.scalar().is_some() || !value.contains(['^', '$']));
             found.zip(pattern.as_ref()).is_some_and(|(found, pattern)| says(found, &|text| pattern.is_match(text)))
         };
         let place = self.place;

@@ -5,6 +5,7 @@ use super::format::help;
 use super::object::Object;
 use crate::compose::value::{Entry, Node};
 use crate::model::{Problem, ProblemKind};
+use crate::repair::{Repair, Value};
 use crate::source::Span;
 
 const HANDLERS: &[&str] = &["exec", "httpGet", "tcpSocket", "sleep", "grpc"];
@@ -33,7 +34,7 @@ pub(super) fn check(key: &str, merged: &Node<'_>, patch: &Node<'_>, rivals: &mut
     let is_old = |name: &&&str| **name != &*new.key && patch.get(name).is_none() && merged.get(name).is_some();
     let Some(old) = handlers.iter().find(is_old).and_then(|name| merged.entry(name)) else { return };
     let message = format!("`{}` stays beside `{}`: the API server refuses two handlers", old.key, new.key);
-    rivals.push(Rivals::new(merged, new, old, message));
+    rivals.push(Rivals::new(merged, patch, new, old, message));
 }
 
 /// `type: Recreate` over a base that has `rollingUpdate`.
@@ -41,7 +42,7 @@ fn strategy(merged: &Node<'_>, patch: &Node<'_>) -> Option<Rivals> {
     let new = patch.entry("type").filter(|entry| is_recreate(&entry.value))?;
     let old = merged.entry("rollingUpdate").filter(|_| patch.get("rollingUpdate").is_none())?;
     let message = "`rollingUpdate` stays beside `type: Recreate`, and the API server refuses both together";
-    Some(Rivals::new(merged, new, old, message.to_owned()))
+    Some(Rivals::new(merged, patch, new, old, message.to_owned()))
 }
 
 fn is_recreate(strategy_type: &Node<'_>) -> bool {
@@ -49,11 +50,15 @@ fn is_recreate(strategy_type: &Node<'_>) -> bool {
 }
 
 impl Rivals {
-    fn new(merged: &Node<'_>, new: &Entry<'_>, old: &Entry<'_>, message: String) -> Self {
+    fn new(merged: &Node<'_>, patch: &Node<'_>, new: &Entry<'_>, old: &Entry<'_>, message: String) -> Self {
         let related = Some((old.key_place, "this stays".to_owned()));
         let kind = ProblemKind::WithoutEffect;
-        let problem = Problem { kind, span: new.key_place, message, help: None, related, repair: None };
-        let problem = help(problem, format!("write `{}: null` here, too", old.key));
+        let step = format!("write `{}: null`", old.key);
+        // What the other handler does may be needed.
+        let repair = Repair::safe(&step).risky_if(HANDLERS.contains(&&*old.key));
+        let repair = Some(repair.set(patch.place, &[&old.key], Value::Text("null".to_owned())));
+        let problem = Problem { kind, span: new.key_place, message, help: None, related, repair };
+        let problem = help(problem, format!("{step} here, too"));
         Self { mapping: merged.place, new: new.key.to_string(), old: old.key.to_string(), problem }
     }
 

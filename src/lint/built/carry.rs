@@ -76,6 +76,7 @@ impl Carrier<'_> {
         let built = Built {
             annotations: annotations.collect(),
             around: self.around(place),
+            patched: self.piece(place).map(|piece| piece.place).filter(|mapping| mapping.source != span.source),
             roots: vec![Root { name: name.clone(), object: object.clone() }],
             wishes: finding.repair.iter().filter(|_| is_chart).map(wish).collect(),
             of: 1,
@@ -225,9 +226,6 @@ impl Carrier<'_> {
         let last = object.map_or(u32::MAX, |object| object.end);
         for piece in places.all_around(&inner.clone(), last) {
             if (piece.start, piece.end) == (inner.start, inner.end) {
-                // A comment at the only field of a mapping holds for what a patch has put in its place.
-                let first = Span { end: piece.place.start, ..piece.place };
-                found.extend(places.is_decided_elsewhere(piece).then_some(first));
                 continue;
             }
             if let Some(key) = self.key_of(&inner) {

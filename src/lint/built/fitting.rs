@@ -1,10 +1,12 @@
 //! Where a remedy belongs whose other half a patch decides: others may build the same files without that patch.
 
 use super::carry::{Carrier, mapping_at};
+use crate::cluster::is_kustomization;
 use crate::compose::places::Piece;
 use crate::document::Document;
 use crate::finding::Finding;
 use crate::source::SourceId;
+use crate::words::OF_THE_PODS;
 
 /// Rules about a port that has to fit another one, the first place that they name.
 const FITTING: &[&str] = &["backend-port-unresolved", "probe-port-name-unknown", "service-target-port-unresolved"];
@@ -15,6 +17,9 @@ const FIELDS: &[&str] = &["name", "port", "containerPort"];
 impl Carrier<'_> {
     /// What to do, and where, if a finding would not be there without a patch of another kustomization.
     pub(super) fn help_beside_patch(&self, rule: &str, finding: &Finding) -> Option<String> {
+        if rule == "object-rejected" {
+            return self.help_beside_label(finding);
+        }
         let port = finding.related.first().filter(|_| FITTING.contains(&rule))?.span;
         let help = finding.help.as_deref()?;
         let range = self.world.range(port);
@@ -26,6 +31,14 @@ impl Carrier<'_> {
             .into_iter()
             .fold(help.to_owned(), |help, delete| help.replace(delete, &format!("{delete} with `$patch: delete`")));
         Some(format!("in `{folder}`, where a patch changes the port, {help}"))
+    }
+
+    /// What to do about a selector whose label a kustomization has overwritten on the pods.
+    fn help_beside_label(&self, finding: &Finding) -> Option<String> {
+        let label = self.world.origin(finding.related.iter().find(|it| it.message == OF_THE_PODS)?.span);
+        let file = &self.project.file(label.source)?.source;
+        (is_kustomization(file.location()) && label.source != self.world.origin(finding.span).source)
+            .then(|| format!("take this label out of `{}`: it overwrites the one that the pods have", file.path))
     }
 
     /// The file that gives a field another value than the file has that its mapping is from.

@@ -43,8 +43,10 @@ impl Carrier<'_> {
             }
             return format!("{help}{there}");
         }
-        let text = self.project.file(base).and_then(File::whole_text);
-        let comes_back = |key: &&str| text.is_none_or(|text| text.contains(key));
+        // Another patch may have the field, too.
+        let others = self.world.rendering.inputs.iter().filter(|id| **id != self.world.origin(place).source);
+        let texts = others.map(|id| self.project.file(*id).and_then(File::whole_text));
+        let comes_back = |key: &&str| texts.clone().any(|text| text.is_none_or(|text| text.contains(key)));
         match nulls(repair.into_iter().flat_map(Repair::removed).filter(comes_back)) {
             Some(nulls) => format!("{help} (in this patch, with {nulls})"),
             None => help,

@@ -50,8 +50,7 @@ pub(in crate::lint) fn silenced<'i>(
         let of =
             |id: SourceId| by_source.get(&id).into_iter().flatten().filter_map(|&at| Some((at, *ignores.get(at)?)));
         let own = of(id).filter(|(_, ignore)| ignore.silences(diagnostic));
-        let replaced = diagnostic.built.iter().flat_map(|built| &built.around).filter(|it| it.start == it.end);
-        let in_base = replaced.flat_map(|place| {
+        let in_base = diagnostic.built.iter().filter_map(|built| built.patched.as_ref()).flat_map(|place| {
             of(place.source).filter(|(_, ignore)| ignore.is_comment && ignore.silences_at(diagnostic.rule, *place))
         });
         for (index, _) in own.chain(in_base) {

@@ -15,7 +15,7 @@ use super::world::World;
 use super::{Fate, Worlds, causes, is_below, is_written_twice, orders};
 use crate::cluster::is_kustomization;
 use crate::compose::Rendering;
-use crate::compose::kustomize::{FINDS_NO, NamedAs, OUTSIDE, STRANGE};
+use crate::compose::kustomize::{FINDS_NO, NamedAs, OUTSIDE};
 use crate::compose::roots;
 use crate::finding::Label;
 use crate::join::{Join, both};
@@ -50,15 +50,7 @@ impl Worlds {
                 let as_it_counts = |problem: &Problem| {
                     if problem.message == OUTSIDE && *is_plain { without_option(problem) } else { problem.clone() }
                 };
-                let is_dropped = |problem: &&Problem| {
-                    let is_own = |file: &&File| {
-                        file.id == problem.span.source
-                            && world.folder.as_deref() == Some(folder_of(file.source.location()))
-                    };
-                    problem.help.as_deref() == Some(STRANGE)
-                        && self.is_by_flux(world)
-                        && kustomizations.iter().any(is_own)
-                };
+                let is_dropped = |problem: &&Problem| self.is_setting_of_flux(problem, world, kustomizations);
                 let (dropped, problems): (Vec<&Problem>, Vec<&Problem>) = problems.partition(is_dropped);
                 beside.extend(dropped.into_iter().map(dropped_by_flux));
                 let problems: Vec<Problem> = problems.into_iter().map(as_it_counts).collect();
@@ -143,6 +135,19 @@ impl Worlds {
             }
         }
         self
+    }
+
+    /// Whether a problem is about one of Flux's own settings in the very kustomization that it is told to build.
+    fn is_setting_of_flux(&self, problem: &Problem, world: &World, kustomizations: &[&File]) -> bool {
+        const SETTINGS: &[&str] = &["dependsOn", "healthChecks", "interval", "prune", "timeout", "wait"];
+        let Span { source, start, end } = problem.span;
+        let has_it = |file: &&File| {
+            let key = || file.whole_text()?.get(start as usize..end as usize);
+            file.id == source
+                && world.folder.as_deref() == Some(folder_of(file.source.location()))
+                && key().is_some_and(|key| SETTINGS.contains(&key))
+        };
+        problem.kind == ProblemKind::Refused && self.is_by_flux(world) && kustomizations.iter().any(has_it)
     }
 
     /// Whether somebody is told to apply a folder by `kubectl apply -k`, in a project without Flux and Argo CD.
@@ -309,7 +314,7 @@ fn of_nobody(problem: &Problem, folder: &str) -> Problem {
     Problem { kind: ProblemKind::Outside, message, ..problem.clone() }
 }
 
-/// An unknown field of the kustomization that Flux is told to build: it writes that file anew, with what it knows of it.
+/// Flux writes the kustomization that it begins with anew, with what Kustomize knows of it.
 /// Source: `fluxcd/pkg/kustomize`, `Generator.WriteFile`.
 fn dropped_by_flux(problem: &Problem) -> Problem {
     let message = format!("{}: Flux drops it before it builds", problem.message);
