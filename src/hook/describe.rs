@@ -29,9 +29,9 @@ pub(super) fn command(words: &[&str]) -> String {
 pub fn behind_delay(words: &[&str], delay: i64) -> Option<String> {
     let script = command(words);
     // What no shell reads so far would need quotes.
-    let shell = words.windows(2).filter_map(<[&str]>::first).find(|word| is_shell(word));
-    let is_quoted =
-        shell.is_none() && words.iter().any(|word| word.contains([' ', '\n', '(', ';', '&', '|', '<', '>', '*', '\'']));
+    let shell = words.iter().find(|word| !word.ends_with("env")).filter(|word| is_shell(word));
+    let is_quoted = !words.iter().any(|word| is_shell(word))
+        && words.iter().any(|word| word.contains([' ', '\n', '(', ';', '&', '|', '<', '>', '*', '\'']));
     let plain = !is_quoted && !script.contains(['"', '\\', '$', '…']) && !script.is_empty();
     // Its own shell may know more than `sh` does.
     let shell = shell.filter(|shell| !shell.ends_with("/sh")).unwrap_or(&"sh");

@@ -172,6 +172,7 @@ fn argo_cd_applies_nothing_without_a_field_that_is_required() {
         (image, "{containers: [{name: web, image: web}], image: web}", "warning"),
         ("  selector: {matchLabels: {app: web}}\n", "  selecter: {matchLabels: {app: web}}\n", "error"),
         (image, "{containers: [{name: web, image: web}], selector: {}}", "warning"),
+        ("spec: {containers:", "containers: [{name: web, image: web}]\n#", "error"),
         ("spec: {minAvailable", "Spec: {minAvailable", "warning"),
     ] {
         let web = guarded(3, "1").replace(right, wrong);
@@ -208,6 +209,7 @@ fn a_strategy_that_a_patch_leaves_half_changed_is_one_error() {
         let (_, report, _) = run(&folder, &["--output-format=concise", argument]);
         assert!(report.matches(": error[").count() == 1 && report.contains(rule), "{argument}: {report}");
     }
+    assert!(run(&folder, &["--diff"]).1.contains("{type: Recreate, rollingUpdate: null}"));
 }
 
 #[test]
@@ -226,4 +228,11 @@ fn flux_drops_a_strange_field_of_the_kustomization_that_it_begins_with() {
         ];
         assert_eq!(first_finding("kustomization-refused", &files)["severity"], severity, "{own}{inner}");
     }
+}
+
+#[test]
+fn a_label_that_a_kustomization_overwrites_is_mended_there() {
+    let recipe = "resources: [web.yaml]\nlabels: [{pairs: {app: shop}, includeTemplates: true}]\n";
+    let found = first_finding("object-rejected", &[("kustomization.yaml", recipe), ("web.yaml", &guarded(3, "1"))]);
+    assert!(found["help"].as_str().unwrap().starts_with("take this label out of `kustomization.yaml`"), "{found}");
 }

@@ -93,8 +93,14 @@ impl Cluster<'_> {
 }
 
 impl Probe {
-    /// Whether another probe asks for the same page, and for more by a query: `/health` and `/health?ready=1`.
+    /// Whether another probe asks for the same page, and for more by a query: `/health` and `/health?ready=1`; or for
+    /// another service of gRPC.
     pub fn asks_less_than(&self, other: &Self) -> bool {
+        if let [Some(Action::Grpc { service: own, .. }), Some(Action::Grpc { service: theirs, .. })] =
+            [self, other].map(|probe| probe.action.as_ref().map(|action| &action.value))
+        {
+            return !same(own, theirs, "");
+        }
         let path = |probe: &Self| match &probe.action.as_ref()?.value {
             Action::HttpGet { path, .. } => path.known().cloned(),
             _ => None,

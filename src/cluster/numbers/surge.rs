@@ -41,10 +41,11 @@ impl Cluster<'_> {
     pub fn stops_all_to_update(&self, workload: WorkloadRef<'_>) -> bool {
         let replicas = self.replicas_of(workload);
         let mut rollouts = self.rollouts_of(workload).peekable();
-        let most = self.most_replicas(workload).map(|(most, _)| most);
-        replicas.declared.max(replicas.lowest).max(most).is_some_and(|pods| pods > 1)
-            && (self.strategy_of(workload) == StrategyKind::Recreate
-                || rollouts.peek().is_some() && rollouts.all(|numbers| numbers.available() == 0))
+        let pods = replicas.declared.max(replicas.lowest);
+        if self.strategy_of(workload) == StrategyKind::Recreate {
+            return pods.max(self.most_replicas(workload).map(|(most, _)| most)) > Some(1);
+        }
+        pods > Some(1) && rollouts.peek().is_some() && rollouts.all(|numbers| numbers.available() == 0)
     }
 
     /// A rolling update that leaves some pods, but fewer than half of them; of a DaemonSet, on fewer than half of the nodes

@@ -18,6 +18,9 @@ const WAITING: &[&str] = &[
     "pause",
     "tail",
     "-f",
+    "-F",
+    "tini",
+    "dumb-init",
     "/dev/null",
     "infinity",
     "inf",
@@ -145,7 +148,8 @@ mod tests {
 
     #[test]
     fn waiting_is_told_from_work() {
-        let waiting: [&[&str]; 7] = [
+        let waiting: [&[&str]; 8] = [
+            &["/sbin/tini", "--", "tail", "-F", "/dev/null"],
             &["/bin/bash", "-c", "--", "while true; do sleep 30; done;"],
             &["/bin/cat"],
             &["/bin/sleep", "infinity"],

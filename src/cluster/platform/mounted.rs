@@ -38,10 +38,14 @@ impl Cluster<'_> {
         if volumes.is_empty() {
             return files;
         }
-        for mount in &container.container.mounts {
-            let volume = volumes.iter().find(|volume| mount.volume.as_ref() == Some(&volume.volume));
-            let map = volume.and_then(|volume| Some((volume, self.config_map(container, &volume.config_map)?)));
-            let Some((volume, map)) = map else { continue };
+        let mounted = container.container.mounts.iter().flat_map(|mount| {
+            volumes
+                .iter()
+                .filter(|volume| mount.volume.as_ref() == Some(&volume.volume))
+                .map(move |volume| (mount, volume))
+        });
+        for (mount, volume) in mounted {
+            let Some(map) = self.config_map(container, &volume.config_map) else { continue };
             files.extend(map.data.iter().filter_map(|(key, text)| {
                 let shown = match volume.items.iter().find(|(item, _)| item == key) {
                     Some((_, path)) => path,

@@ -273,10 +273,10 @@ impl Cluster<'_> {
         let covered =
             |path: &str| own.filter(|(image, own)| own.hides(path, image)).map(|(_, own)| own.folder.as_str());
         let is_used = |path: &str| home_beside(path).is_none() && covered(path).is_none();
-        // Bitnami's charts mount the claim into an `emptyDir`.
+        // Bitnami's charts mount the claim as `data` into an `emptyDir`.
         let holds_others = |outer: &Mount| {
             outer.volume.as_ref().and_then(volume_of).is_some_and(|volume| !lasts(volume))
-                && mounts.clone().any(|inner| inner.path != outer.path && is_within(&inner.path, &outer.path))
+                && mounts.clone().any(|inner| inner.path.strip_suffix("/data") == Some(&outer.path))
         };
         let used = mounts.clone().find(|mount| is_used(&mount.path) && !holds_others(mount));
         let Some(mount) = used.or_else(|| mounts.next()) else {

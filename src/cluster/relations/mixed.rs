@@ -79,11 +79,15 @@ impl Cluster<'_> {
     }
 
     /// Whether a workload is the worker of one of some servers: it is called so, and starts another command of the same image;
-    /// or all that it starts fetches work, and it declares no port.
+    /// or it declares no port, and all that it starts fetches work, or it has another image and is labelled as another part.
     fn works_for<'c>(&'c self, workload: WorkloadRef<'c>, mut servers: impl Iterator<Item = WorkloadRef<'c>>) -> bool {
         let mut containers = self.containers(workload).filter(|it| !is_sidecar(it.container)).peekable();
         if containers.peek().is_some() && containers.all(only_fetches) {
             return servers.next().is_some();
+        }
+        let servers: Vec<WorkloadRef<'c>> = servers.collect();
+        if !servers.is_empty() && servers.iter().all(|server| self.is_other_part(workload, *server)) {
+            return true;
         }
         let is_called_so = |it: WorkloadRef<'_>| is_called_a_worker(it.object.name());
         let Some(own) = self.containers(workload).next().filter(|_| is_called_so(workload)) else { return false };
@@ -91,7 +95,22 @@ impl Cluster<'_> {
             other.repository().is_some() && other.repository() == own.repository() && !other.words().eq(own.words())
         };
         own.words().next().is_some()
-            && servers.any(|server| !is_called_so(server) && self.containers(server).any(starts_another))
+            && servers.into_iter().any(|server| !is_called_so(server) && self.containers(server).any(starts_another))
+    }
+
+    /// Whether a workload shows no port and no probe, and by its image and a label is something else than a server.
+    fn is_other_part(&self, workload: WorkloadRef<'_>, server: WorkloadRef<'_>) -> bool {
+        const OF_PARTS: &[&str] = &["app.kubernetes.io/component", "component", "role"];
+        let is_other = |own: ContainerRef<'_>| {
+            let has_other_image =
+                |theirs: ContainerRef<'_>| theirs.repository().is_some_and(|it| Some(it) != own.repository());
+            own.ports.is_empty() && own.probes().next().is_none() && self.containers(server).all(has_other_image)
+        };
+        let part = |of: WorkloadRef<'_>, key| Some(self.template_of(of)?.labels.value(key)?.to_owned());
+        self.containers(workload).filter(|it| !is_sidecar(it.container)).all(is_other)
+            && OF_PARTS
+                .iter()
+                .any(|key| part(workload, key).zip(part(server, key)).is_some_and(|(own, theirs)| own != theirs))
     }
 
     /// Whether a workload behind a Service is the worker of another one there, or has none of the ports that the Service sends

@@ -31,16 +31,10 @@ impl Reader {
                     Advice::Remove(TWICE)
                 }
                 Some(Advice::Move(place, home)) => {
-                    let is_up = place.split(['`', '.']).nth(1).is_none_or(|first| !mapping.knows(first));
-                    let above = || at.node.mapping_above()?.get(entry.key).filter(|_| is_up);
                     if let Some(reason) = said(&entry) {
                         Advice::Drop(reason)
-                    } else if let Some(other) = above() {
-                        if other.value.to_json() == entry.value.to_json() {
-                            Advice::Remove(TWICE)
-                        } else {
-                            Advice::Replace("where it belongs there is one already: make one of the two there")
-                        }
+                    } else if home.0.knows("containers") && has_pod_the_same(at.node, &entry) {
+                        Advice::Remove(TWICE)
                     } else {
                         let found = (entry, Advice::Move(place.clone(), home));
                         match misplaced.iter_mut().find(|(known, _)| *known == place) {
@@ -161,11 +155,14 @@ fn is_missed(advice: &Advice, mapping: &Mapping, node: Node<'_>) -> bool {
     match advice {
         Advice::Write("spec") if node.get("kind").is_some_and(|it| it.value.value() == Value::Str(BUDGET)) => false,
         Advice::Write(name) => mapping.required.contains(name) && node.get(name).is_none(),
-        // What is above the node is not known here.
+        // Only for places below the node.
         Advice::Move(place, (home, name)) if home.required.contains(name) => {
             let lacks_it = |it: Node<'_>| it.value() == Value::Mapping && it.get(name).is_none();
             let there = place.split('`').nth(1).and_then(|path| below(node, path));
-            there.is_some_and(|there| lacks_it(there) || there.items().any(lacks_it))
+            let is_left_empty = *name == "containers"
+                && (mapping.knows("spec") || mapping.knows("template"))
+                && there.is_none_or(|it| it.get(name).is_none());
+            is_left_empty || there.is_some_and(|there| lacks_it(there) || there.items().any(lacks_it))
         }
         _ => false,
     }
@@ -173,6 +170,14 @@ fn is_missed(advice: &Advice, mapping: &Mapping, node: Node<'_>) -> bool {
 
 /// The kind that is valid without a `spec`.
 const BUDGET: &str = "PodDisruptionBudget";
+
+/// Whether a mapping is a container whose pod has a field, too, with the same value.
+fn has_pod_the_same(container: Node<'_>, entry: &Entry<'_>) -> bool {
+    let pod = container.mapping_above().filter(|pod| pod.get("containers").is_some());
+    pod.and_then(|pod| pod.get(entry.key)).is_some_and(|own| {
+        own.value.items().len() == entry.value.items().len() && own.value.to_json() == entry.value.to_json()
+    })
+}
 
 /// Whether a security context has fields that only a pod's has.
 fn is_of_pods(context: Node<'_>) -> bool {

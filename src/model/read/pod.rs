@@ -87,7 +87,7 @@ pub(super) fn pod_spec(reader: &Reader, at: At<'_>) -> PodSpec {
             .collect(),
         os: fields.fields("os", &POD_OS).map(|fields| fields.text("name")).unwrap_or_default(),
         claims: volumes.iter().filter_map(claim).collect(),
-        config_maps: volumes.iter().filter_map(config_volume).collect(),
+        config_maps: volumes.iter().flat_map(config_volumes).collect(),
         has_open_volumes: fields
             .get("volumes")
             .is_some_and(|at| volumes.is_empty() || volumes.len() != at.node.items().len()),
@@ -283,13 +283,26 @@ fn config_env(source: &Fields<'_, '_>) -> Option<String> {
     source.fields("configMapRef", &CUSTOM).filter(|_| plain)?.text("name").known().cloned()
 }
 
-fn config_volume(volume: &Fields<'_, '_>) -> Option<ConfigVolume> {
-    let fields = volume.fields("configMap", &CUSTOM)?;
+/// The ConfigMap of a volume, or those that it projects.
+fn config_volumes(volume: &Fields<'_, '_>) -> Vec<ConfigVolume> {
+    let Some(projected) = volume.fields("projected", &CUSTOM) else {
+        return volume
+            .fields("configMap", &CUSTOM)
+            .and_then(|map| config_volume(volume, &map, &map))
+            .into_iter()
+            .collect();
+    };
+    let maps = projected.each("sources", &CUSTOM);
+    maps.iter().filter_map(|source| config_volume(volume, &source.fields("configMap", &CUSTOM)?, &projected)).collect()
+}
+
+/// `modes` has `defaultMode`.
+fn config_volume(volume: &Fields<'_, '_>, fields: &Fields<'_, '_>, modes: &Fields<'_, '_>) -> Option<ConfigVolume> {
     let item = |item: &Fields<'_, '_>| Some((item.text("key").known()?.clone(), item.text("path").known()?.clone()));
     let items = fields.each("items", &CUSTOM);
     // The mode of the owner, the group or all others; not known is taken to be enough.
     let is_plain = |mode: Field<i64>| matches!(mode, Field::Set(Spanned { value, .. }) if value & 0o111 == 0);
-    let default = fields.int("defaultMode");
+    let default = modes.int("defaultMode");
     let executable =
         !(default.is_absent() || is_plain(default)) || items.iter().any(|item| !item.int("mode").is_absent());
     Some(ConfigVolume {

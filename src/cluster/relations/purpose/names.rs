@@ -17,11 +17,13 @@ pub(super) const OF_TESTS: &[&str] = &[
 /// What stands before `-tests` in the name of such a folder. `lab-tests` may be an application.
 pub(super) const TESTED: &[&str] = &[
     "acceptance",
+    "chainsaw",
     "chart",
     "end-to-end",
     "functional",
     "helm",
     "integration",
+    "kuttl",
     "regression",
     "smoke",
     "template",
