@@ -179,13 +179,13 @@ impl Cluster<'_> {
             && !self.workloads_of_budget(budget).any(|workload| self.may_vote(workload))
     }
 
-    /// A valid budget that guards some of the same pods as another one.
+    /// A budget for some of the same pods as another one that is valid, or is to be mended first.
     pub fn rival_of<'c>(&'c self, budget: Of<'c, Budget>) -> Option<Of<'c, Budget>> {
         self.workloads_of_budget(budget).find_map(|workload| {
             self.budgets_of(workload).find(|other| {
                 other.object.name() != budget.object.name()
                     && self.share_namespace(other.object, budget.object)
-                    && self.budget_refusal(*other).is_none()
+                    && (other.id < budget.id || self.budget_refusal(*other).is_none())
             })
         })
     }
