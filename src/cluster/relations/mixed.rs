@@ -81,30 +81,33 @@ impl Cluster<'_> {
     /// Whether a workload is the worker of one of some servers: it is called so, and starts another command of the same image;
     /// or it declares no port, and all that it starts fetches work, or it has another image and is labelled as another part.
     fn works_for<'c>(&'c self, workload: WorkloadRef<'c>, mut servers: impl Iterator<Item = WorkloadRef<'c>>) -> bool {
-        let mut containers = self.containers(workload).filter(|it| !is_sidecar(it.container)).peekable();
-        if containers.peek().is_some() && containers.all(only_fetches) {
+        let own = || self.containers(workload).filter(|it| !is_sidecar(it.container));
+        if own().next().is_some() && own().all(only_fetches) {
             return servers.next().is_some();
         }
-        let servers: Vec<WorkloadRef<'c>> = servers.collect();
-        if !servers.is_empty() && servers.iter().all(|server| self.is_other_part(workload, *server)) {
-            return true;
-        }
         let is_called_so = |it: WorkloadRef<'_>| is_called_a_worker(it.object.name());
-        let Some(own) = self.containers(workload).next().filter(|_| is_called_so(workload)) else { return false };
+        let shows_nothing = own().all(|it| it.ports.is_empty() && it.probes().next().is_none());
+        let first = self.containers(workload).next().filter(|it| is_called_so(workload) && it.words().next().is_some());
+        if !shows_nothing && first.is_none() {
+            return false;
+        }
+        let servers: Vec<WorkloadRef<'c>> = servers.collect();
         let starts_another = |other: ContainerRef<'c>| {
-            other.repository().is_some() && other.repository() == own.repository() && !other.words().eq(own.words())
+            first.is_some_and(|own| {
+                other.repository().is_some() && other.repository() == own.repository() && !other.words().eq(own.words())
+            })
         };
-        own.words().next().is_some()
-            && servers.into_iter().any(|server| !is_called_so(server) && self.containers(server).any(starts_another))
+        shows_nothing && !servers.is_empty() && servers.iter().all(|server| self.is_other_part(workload, *server))
+            || servers.iter().any(|server| !is_called_so(*server) && self.containers(*server).any(starts_another))
     }
 
-    /// Whether a workload shows no port and no probe, and by its image and a label is something else than a server.
+    /// Whether a workload is something else than a server, by its image and by a label.
     fn is_other_part(&self, workload: WorkloadRef<'_>, server: WorkloadRef<'_>) -> bool {
         const OF_PARTS: &[&str] = &["app.kubernetes.io/component", "component", "role"];
         let is_other = |own: ContainerRef<'_>| {
             let has_other_image =
                 |theirs: ContainerRef<'_>| theirs.repository().is_some_and(|it| Some(it) != own.repository());
-            own.ports.is_empty() && own.probes().next().is_none() && self.containers(server).all(has_other_image)
+            self.containers(server).all(has_other_image)
         };
         let part = |of: WorkloadRef<'_>, key| Some(self.template_of(of)?.labels.value(key)?.to_owned());
         self.containers(workload).filter(|it| !is_sidecar(it.container)).all(is_other)
