@@ -32,6 +32,7 @@ pub use delivery::{ArgoSync, Delivery, Folder, Kept};
 pub use field::{Amount, Field, Label, Labels, Spanned};
 pub use kinds::{group_of, is_custom, relevant};
 pub(crate) use kubectl::{kubectl, resource};
+#[cfg(feature = "cli")]
 pub(crate) use kustomization::may_meet_a_fix;
 pub use kustomization::{InlinePatch, Kustomization, SetImage, SetReplicas};
 pub use live::Live;
