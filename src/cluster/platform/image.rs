@@ -2,6 +2,7 @@
 
 use std::sync::LazyLock;
 
+use foldhash::HashMap;
 use memchr::{memchr, memrchr, memrchr_iter};
 use serde::Deserialize;
 
@@ -165,24 +166,32 @@ enum Role {
 
 static SIDECARS: LazyLock<Vec<Sidecar>> = LazyLock::new(|| data::rows(include_str!("../../../data/sidecars.yaml")));
 
+static SIDECARS_BY_NAME: LazyLock<HashMap<&str, Vec<&Sidecar>>> = LazyLock::new(|| {
+    let mut rows: HashMap<&str, Vec<&Sidecar>> = HashMap::default();
+    for row in SIDECARS.iter() {
+        rows.entry(&row.name).or_default().push(row);
+    }
+    rows
+});
+
 impl Role {
     /// Whether the list has a container under its own name or its image's: `fluentd`, `team-fluentd`,
     /// `fluentd-kubernetes-daemonset`.
     fn is_listed(of_role: impl Fn(Role) -> bool, container: &Container, image: Option<&Image<'_>>) -> bool {
         let [name, folder_and_name] = [1, 2].map(|parts| image.map_or("", |image| image.last(parts)));
-        SIDECARS.iter().filter(|row| of_role(row.role)).any(|row| {
-            let known = row.name.as_str();
-            let called = |name: &str| {
-                let longer = |rest: &str| rest.starts_with(['-', '_']);
-                name.strip_prefix(known).is_some_and(|rest| rest.is_empty() || longer(rest))
-                    || name.strip_suffix(known).is_some_and(|rest| rest.ends_with(['-', '_']))
-            };
-            let is_called =
-                if known.contains('/') { called(folder_and_name) } else { called(name) || called(container.name()) };
+        let with_folder = ends(folder_and_name).filter(|end| end.contains('/'));
+        let names = ends(name).chain(ends(container.name())).chain(with_folder);
+        names.filter_map(|name| SIDECARS_BY_NAME.get(name)).flatten().filter(|row| of_role(row.role)).any(|row| {
             let mut words = container.words().flatten().flat_map(str::split_whitespace);
-            is_called && (row.words.is_empty() || words.any(|word| row.words.iter().any(|own| own == word)))
+            row.words.is_empty() || words.any(|word| row.words.iter().any(|own| own == word))
         })
     }
+}
+
+/// A name, and the words with which it begins and ends.
+fn ends(name: &str) -> impl Iterator<Item = &str> {
+    let halves = name.match_indices(['-', '_']).flat_map(|(at, _)| [name.get(..at), name.get(at + 1..)]);
+    std::iter::once(name).chain(halves.flatten())
 }
 
 /// Whether a container, by its name or its image, is known to look after another one.
@@ -201,7 +210,7 @@ pub(in crate::cluster) fn is_proxy(container: &Container) -> bool {
 
 /// Whether a program is known to look after others, by its name.
 pub(in crate::cluster) fn stands_aside(program: &str) -> bool {
-    SIDECARS.iter().any(|row| row.role == Role::Aside && row.name == program)
+    SIDECARS_BY_NAME.get(program).is_some_and(|rows| rows.iter().any(|row| row.role == Role::Aside))
 }
 
 /// How the names of programs end that only look at others.

@@ -81,12 +81,12 @@ impl Cluster<'_> {
     /// Whether a workload is the worker of one of some servers: it is called so, and starts another command of the same image;
     /// or it declares no port, and all that it starts fetches work, or it has another image and is labelled as another part.
     fn works_for<'c>(&'c self, workload: WorkloadRef<'c>, mut servers: impl Iterator<Item = WorkloadRef<'c>>) -> bool {
-        let own = || self.containers(workload).filter(|it| !is_sidecar(it.container));
-        if own().next().is_some() && own().all(only_fetches) {
+        let own: Vec<ContainerRef<'c>> = self.containers(workload).filter(|it| !is_sidecar(it.container)).collect();
+        if !own.is_empty() && own.iter().copied().all(only_fetches) {
             return servers.next().is_some();
         }
         let is_called_so = |it: WorkloadRef<'_>| is_called_a_worker(it.object.name());
-        let shows_nothing = own().all(|it| it.ports.is_empty() && it.probes().next().is_none());
+        let shows_nothing = own.iter().all(|it| it.ports.is_empty() && it.probes().next().is_none());
         let first = self.containers(workload).next().filter(|it| is_called_so(workload) && it.words().next().is_some());
         if !shows_nothing && first.is_none() {
             return false;
@@ -158,6 +158,7 @@ impl Cluster<'_> {
         ports.peek().is_some() && ports.all(is_known)
     }
 }
+
 /// Whether Helm runs a Job only when its release is removed, and the Service with it.
 fn runs_at_the_end(job: WorkloadRef<'_>) -> bool {
     let hooks = job.object.metadata.annotations.value("helm.sh/hook");
