@@ -54,7 +54,7 @@ impl Fixing<'_> {
         let mut left = Vec::new();
         let mut unseen = Unseen::new(self.charts.files());
         let mut sift = |mut report: Report| {
-            unseen.settle(&mut report);
+            unseen.settle(&mut report, least);
             self.keep_to_what_was_asked_for(report, &mut left)
         };
         let mut outcome = fix::in_rounds(sift(report), least, |texts| sift(self.lint_again(texts)));

@@ -48,6 +48,11 @@ pub(super) fn context_of(folder: &Path) -> Option<PathBuf> {
     repository_of(folder).map(Path::to_owned).or_else(|| project_of(folder))
 }
 
+/// How the names of templates end.
+pub(super) const OF_TEMPLATES: &[&str] = &[
+    "envsubst", "erb", "gotmpl", "hbs", "in", "j2", "jinja", "jinja2", "mustache", "template", "tftpl", "tmpl", "tpl",
+];
+
 /// What a file or a folder is called.
 pub(super) fn name_of(path: &Path) -> String {
     path.file_name().unwrap_or_default().to_string_lossy().into_owned()

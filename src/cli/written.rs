@@ -9,6 +9,7 @@ use foldhash::HashMap;
 
 use super::beside::read;
 use super::origins::CHART;
+use super::paths::OF_TEMPLATES;
 use crate::cluster::is_script;
 
 /// What stands before the path of a file that a command writes.
@@ -22,8 +23,7 @@ const SCRIPTS: &[&str] = &["", "scripts", "hack"];
 
 /// Whether what a missing file is made of lies beside it: its template, or a chart.
 pub(super) fn has_source(path: &Path) -> bool {
-    const TEMPLATES: &[&str] = &["envsubst", "in", "j2", "template", "tmpl", "tpl"];
-    TEMPLATES.iter().any(|ending| path.with_added_extension(ending).is_file()) || is_rendered(path)
+    OF_TEMPLATES.iter().any(|ending| path.with_added_extension(ending).is_file()) || is_rendered(path)
 }
 
 /// Whether a missing file lies beside a chart that is to be rendered into it. Kustomize does not read a chart in its own

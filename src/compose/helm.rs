@@ -27,6 +27,7 @@ mod remedies;
 mod scope;
 mod template;
 mod trace;
+mod unprinted;
 mod values;
 mod writer;
 

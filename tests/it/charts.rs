@@ -573,6 +573,12 @@ fn no_fix_writes_where_a_template_prints_with_other_values() {
     assert_eq!(diff(chart.path(), "missing-prestop-delay"), "", "one release would have the key twice");
     write("templates/web.yaml", &web_with("{{ if .Values.hub }}lifecycle: {}{{ end }}"));
     assert_eq!(diff(chart.path(), "missing-prestop-delay"), "");
+    write("templates/web.yaml", &web_with("{{- include \"web.more\" . | nindent 8 }}\nresources: {}"));
+    for (key, is_fixed) in [("securityContext", true), ("lifecycle", false)] {
+        let more = format!("{{{{- define \"web.more\" }}}}\n{}\n{{{{- end }}}}\n", hidden.replace("KEY", key));
+        write("templates/_helpers.tpl", &more);
+        assert_eq!(diff(chart.path(), "missing-prestop-delay").contains("+        lifecycle:"), is_fixed, "{key}");
+    }
     let budget = "apiVersion: policy/v1\nkind: PodDisruptionBudget\nmetadata:\n  name: web\nspec:\n  \
                   maxUnavailable: {{ .Values.away }}\n  selector:\n    matchLabels: {app: web}\n";
     write("templates/budget.yaml", budget);
@@ -588,6 +594,10 @@ fn no_fix_breaks_values_that_another_program_gives() {
     write("charts/web/values.yaml", "lifecycle: {}\n");
     write("others.sh", "helm install -n web cache bitnami/redis --set lifecycle.exec=x\n");
     write("matrix.yml", "strategy:\n  matrix:\n    chart: [web]\nwith:\n  chart: ${{ matrix.chart }}\n");
+    write("web_test.yaml", "chart: web\ntests:\n  - set: {lifecycle: {}}\n    asserts: []\n");
+    let by_file = "resource \"helm_release\" \"b\" {\n  chart = \"./charts/web\"\n  \
+                   values = [templatefile(\"${path.module}/eu.tftpl\", {})]\n  lifecycle {\n  }\n}\n";
+    write("eu.tf", by_file);
     let of_registry = release("  values: {KEY: {}}\n")
         .replace("chart: {spec: {chart: charts/web,", "chart:\n    spec:\n      chart: web\n#");
     for (file, text) in [
@@ -602,6 +612,8 @@ fn no_fix_breaks_values_that_another_program_gives() {
         ("skaffold.yaml", "releases:\n  - chartPath: charts/web\n    setValues: {KEY: 5}\n"),
         ("charts/web/fleet.yaml", "helm: {values: {KEY: {}}}\n"),
         ("release.yaml", &of_registry),
+        ("eu.tftpl", "KEY: {}\n"),
+        ("app.yaml", "source: {repoURL: shop.net/charts, chart: web, helm: {valuesObject: {KEY: {}}}}\n"),
     ] {
         write(file, &text.replace("KEY", "lifecycle"));
         assert_eq!(diff(project.path(), "missing-prestop-delay"), "", "{file}");

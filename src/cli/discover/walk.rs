@@ -5,6 +5,7 @@ use std::path::{Path, PathBuf};
 use ignore::{DirEntry, WalkBuilder, WalkState};
 
 use super::{is_named_like_a_manifest, name};
+use crate::cli::paths::OF_TEMPLATES;
 use crate::cluster::{is_dockerfile, is_script};
 
 /// Two threads halve the time of a large project; more of them wait for one another.
@@ -101,11 +102,6 @@ pub(super) fn walk_error(error: &ignore::Error) -> (Option<PathBuf>, String) {
 fn is_named_like_a_template(name: &str) -> bool {
     let Some((stem, ending)) = name.rsplit_once('.') else { return false };
     let is_of_yaml = [".yaml", ".yml"].iter().any(|extension| stem.ends_with(extension));
-    match ending {
-        "envsubst" | "erb" | "gotmpl" | "hbs" | "j2" | "jinja" | "jinja2" | "mustache" | "template" | "tftpl" => {
-            is_of_yaml
-        }
-        "tmpl" | "tpl" => is_of_yaml || !stem.contains('.') && !stem.starts_with('_'),
-        _ => false,
-    }
+    let stands_alone = ["tmpl", "tpl"].contains(&ending) && !stem.contains('.') && !stem.starts_with('_');
+    is_of_yaml && OF_TEMPLATES.contains(&ending) || stands_alone
 }

@@ -11,14 +11,15 @@ use ignore::WalkBuilder;
 use crate::cli::beside::read;
 use crate::cli::called::is_of_tasks;
 use crate::cli::origins::CHART;
-use crate::cli::paths::{context_of, name_of, slashes};
+use crate::cli::paths::{OF_TEMPLATES, context_of, name_of, slashes};
 use crate::cluster::is_kustomization;
 use crate::model::may_meet_a_fix;
+use crate::repair::Applicability;
 use crate::report::{Diagnostic, Report};
 use crate::rule::Group;
 
-/// How the names of such files end, unless they are scripts or pipelines.
-const ENDINGS: &[&str] = &["yaml", "yml", "gotmpl", "tmpl", "tpl", "template", "j2", "tf", "hcl"];
+/// How the names of such files end, unless they are templates, scripts or pipelines.
+const ENDINGS: &[&str] = &["yaml", "yml", "tf", "hcl"];
 
 /// The keys by which programs are told which chart to install.
 const OF_CHARTS: &[&str] = &["chart", "chartPath", "chart_ref"];
@@ -28,6 +29,8 @@ pub(super) struct Unseen {
     /// The files that charts are rendered with.
     rendered: BTreeSet<PathBuf>,
     changes: BTreeMap<PathBuf, Vec<Change>>,
+    /// Of each file with a fix: its repository, and the names of the folders of the charts that it is in.
+    places: BTreeMap<String, Option<(PathBuf, Vec<String>)>>,
     /// Those for which a fix was left out.
     pub(super) in_the_way: BTreeSet<String>,
 }
@@ -51,20 +54,22 @@ enum Effect {
 
 impl Unseen {
     pub(super) fn new(rendered: BTreeSet<PathBuf>) -> Self {
-        Self { rendered, changes: BTreeMap::new(), in_the_way: BTreeSet::new() }
+        Self { rendered, changes: BTreeMap::new(), places: BTreeMap::new(), in_the_way: BTreeSet::new() }
     }
 
-    /// Takes away the fixes that such a file may meet. To spell a field as it was meant is right with any of them.
-    pub(super) fn settle(&mut self, report: &mut Report) {
-        let counts = |it: &&mut Diagnostic| it.finding.fix.is_some() && it.rule.group != Group::Input;
+    /// Takes away the fixes that would be made and that such a file may meet. To spell a field as it was meant is right with
+    /// any of them.
+    pub(super) fn settle(&mut self, report: &mut Report, least: Applicability) {
+        let counts = |it: &&mut Diagnostic| {
+            it.finding.fix.as_ref().is_some_and(|fix| fix.applicability >= least) && it.rule.group != Group::Input
+        };
         for diagnostic in report.diagnostics.iter_mut().filter(counts) {
             let Some(source) = report.sources.get(diagnostic.finding.span.source.0 as usize) else { continue };
-            let location = Path::new(source.location());
-            let Some(top) = location.parent().filter(|_| location.is_file()).and_then(context_of) else { continue };
-            let above = location.ancestors().take_while(|folder| folder.starts_with(&top));
-            let charts: Vec<String> = above.filter(|folder| folder.join(CHART).is_file()).map(name_of).collect();
-            let changes = self.changes.entry(top).or_insert_with_key(|top| changes_in(top, &self.rendered));
-            let Some(Change { file, .. }) = changes.iter().find(|it| it.effect.meets(diagnostic, &charts)) else {
+            let place =
+                self.places.entry(source.location().to_owned()).or_insert_with_key(|it| place_of(Path::new(it)));
+            let Some((top, charts)) = place else { continue };
+            let changes = self.changes.entry(top.clone()).or_insert_with_key(|top| changes_in(top, &self.rendered));
+            let Some(Change { file, .. }) = changes.iter().find(|it| it.effect.meets(diagnostic, charts)) else {
                 continue;
             };
             self.in_the_way.insert(file.clone());
@@ -90,23 +95,59 @@ impl Effect {
     }
 }
 
+fn place_of(file: &Path) -> Option<(PathBuf, Vec<String>)> {
+    let top = file.parent().filter(|_| file.is_file()).and_then(context_of)?;
+    let above = file.ancestors().take_while(|folder| folder.starts_with(&top));
+    let charts = above.filter(|folder| folder.join(CHART).is_file()).map(name_of).collect();
+    Some((top, charts))
+}
+
 fn changes_in(top: &Path, rendered: &BTreeSet<PathBuf>) -> Vec<Change> {
     let is_open = |entry: &ignore::DirEntry| entry.file_name() != ".git" && entry.file_name() != "node_modules";
     let walk = WalkBuilder::new(top).hidden(false).filter_entry(is_open).sort_by_file_name(Ord::cmp).build();
     let files = walk.flatten().filter(|entry| entry.file_type().is_some_and(|kind| kind.is_file()));
-    let mut changes = Vec::new();
+    let path = |file: &Path| slashes(file.strip_prefix(top).unwrap_or(file)).into_owned();
+    let (mut changes, mut telling, mut reading) = (Vec::new(), BTreeSet::new(), Vec::new());
     for file in files.map(ignore::DirEntry::into_path) {
         let name = name_of(&file);
-        let may_be_one = is_of_tasks(&name) || name.rsplit_once('.').is_some_and(|(_, end)| ENDINGS.contains(&end));
-        let Some(text) = may_be_one.then(|| read(&file)).flatten() else { continue };
-        let text = text.replace('\r', "").replace("\\\n", " ");
-        let path = slashes(file.strip_prefix(top).unwrap_or(&file)).into_owned();
+        let has_ending = |(_, end)| ENDINGS.contains(&end) || OF_TEMPLATES.contains(&end);
+        let may_be_one = is_of_tasks(&name) || name.rsplit_once('.').is_some_and(has_ending);
+        let Some(text) = may_be_one.then(|| read(&file)).flatten().filter(|text| !is_unit_test(text)) else { continue };
+        let mut text = text.replace('\r', "").replace("\\\n", " ");
+        let is_terraform = name.ends_with(".tf");
+        if is_terraform {
+            // That block is Terraform's own.
+            text = text.replace("lifecycle {", "");
+        } else if !rendered.contains(&file) && may_meet_a_fix(&text) {
+            telling.insert(name);
+        }
         // Blocks of Terraform have to do with one another where they share values.
-        let end = if text.contains("local.") || !name.contains(".tf") { "\n---" } else { "\n}\n" };
-        let effects = text.split(end).flat_map(|part| effects(&file, part, rendered.contains(&file)));
-        changes.extend(effects.map(|effect| Change { file: path.clone(), effect }));
+        for part in text.split(if is_terraform && !text.contains("local.") { "\n}\n" } else { "\n---" }) {
+            let effects = effects(&file, part, rendered.contains(&file));
+            changes.extend(effects.into_iter().map(|effect| Change { file: path(&file), effect }));
+            if is_terraform && part.contains("file(") {
+                reading.push((path(&file), part.to_owned()));
+            }
+        }
+    }
+    for (file, block) in reading.iter().filter(|(_, block)| reads_one_of(block, &telling)) {
+        changes.extend(charts_in(block).map(|chart| Change { file: file.clone(), effect: Effect::Values(chart) }));
     }
     changes
+}
+
+/// Whether a block of Terraform's reads a file with one of some names, or with one that only a variable tells.
+fn reads_one_of(block: &str, names: &BTreeSet<String>) -> bool {
+    block.split("file(").skip(1).any(|call| {
+        let path = call.split([')', ',']).next().unwrap_or(call).trim();
+        let name = path.trim_matches('"').rsplit('/').next().unwrap_or(path);
+        names.contains(name) || name.contains('}') || !path.starts_with('"')
+    })
+}
+
+/// Whether a text is a test for helm-unittest: its values reach no cluster.
+fn is_unit_test(text: &str) -> bool {
+    text.contains("asserts:") && text.lines().any(|line| line == "tests:")
 }
 
 /// What one document of a file does, or one block of Terraform's.
@@ -127,7 +168,7 @@ fn effects(file: &Path, text: &str, is_rendered: bool) -> Vec<Effect> {
         return Vec::new();
     }
     let by_fleet = file.parent().filter(|_| name == "fleet.yaml").map(name_of);
-    let by_keys = text.lines().filter(|_| !is_of_tasks(&name) || name.starts_with("skaffold")).filter_map(by_key);
+    let by_keys = charts_in(text).filter(|_| !is_of_tasks(&name) || name.starts_with("skaffold"));
     let named = by_fleet.into_iter().chain(by_keys).map(Effect::Values);
     named.chain(commands(text).filter_map(|command| by_command(&command))).collect()
 }
@@ -142,10 +183,16 @@ fn has_unbuilt_patches(name: &str, text: &str) -> bool {
     has("patches") && (name.starts_with(".argocd-source") || name.starts_with("kustomization.") || is_templated_order)
 }
 
+/// The charts that keys name, on lines of their own or between braces.
+fn charts_in(text: &str) -> impl Iterator<Item = String> {
+    text.lines().flat_map(|line| std::iter::once(line).chain(line.split(['{', ',']).skip(1))).filter_map(by_key)
+}
+
 /// The chart of a line such as `chart: charts/shop`.
 fn by_key(line: &str) -> Option<String> {
     let (key, value) = line.trim_start_matches([' ', '-']).split_once([':', '='])?;
-    let value = value.split(" #").next().unwrap_or(value).trim();
+    let value = value.split(" #").next().and_then(|value| value.split(", ").next()).unwrap_or(value).trim();
+    let value = if value.contains('{') { value } else { value.trim_end_matches(['}', ']', ' ']) };
     (OF_CHARTS.contains(&key.trim()) && !value.starts_with(['[', '{'])).then(|| folder_named(value))?
 }
 

@@ -2,6 +2,7 @@
 
 use super::template::Kind;
 use super::trace::Action;
+use super::unprinted::meets_unprinted;
 use super::writer::Writer;
 use crate::finding::Edit;
 use crate::source::{Span, to_u32};
@@ -32,7 +33,7 @@ impl<'a> Inserter<'a, '_> {
     pub(super) fn edit(&self, edit: &Edit) -> Option<Edit> {
         let edit = self.carried(edit)?;
         let template = self.writer.placer.chart.templates.iter().find(|file| file.source == Some(edit.span.source))?;
-        (!meets_unprinted(template.text, &edit)).then_some(edit)
+        (!meets_unprinted(template.text, &edit, &self.writer.placer.templates.files)).then_some(edit)
     }
 
     fn carried(&self, edit: &Edit) -> Option<Edit> {
@@ -263,39 +264,6 @@ impl<'a> Inserter<'a, '_> {
     }
 }
 
-/// Whether an edit of a template writes where something stands that was not printed this time: an action behind a new
-/// value, or the key of a new field in a condition.
-fn meets_unprinted(text: &str, edit: &Edit) -> bool {
-    let (Some(before), Some(behind)) = (text.get(..edit.span.start as usize), text.get(edit.span.end as usize..))
-    else {
-        return false;
-    };
-    if !edit.text.contains('\n') {
-        let is_value = before.trim_end_matches(' ').ends_with(':') && !edit.text.is_empty();
-        return is_value && behind.trim_start_matches(' ').starts_with("{{");
-    }
-    let mut new = edit.text.lines().filter(|line| !line.trim().is_empty()).peekable();
-    let Some(column) = new.peek().map(|line| indent(line, 0)).filter(|_| edit.span.start == edit.span.end) else {
-        return false;
-    };
-    let key =
-        |line: &str| Some(line.get(column..)?.split_once(':')?.0.to_owned()).filter(|it| !it.starts_with([' ', '-']));
-    let (before, behind) = (without_actions(before), without_actions(behind));
-    let is_written = |line: &&str| !line.trim().is_empty() && !line.trim_start().starts_with('#');
-    let is_inside = |line: &&str| indent(line, 0) >= column && !line.starts_with("---");
-    let above = before.lines().rev().filter(is_written).take_while(is_inside);
-    let siblings: Vec<String> =
-        above.chain(behind.lines().filter(is_written).take_while(is_inside)).filter_map(key).collect();
-    new.filter_map(key).any(|key| siblings.contains(&key))
-}
-
-/// The literal text of a template.
-fn without_actions(text: &str) -> String {
-    let mut parts = text.split("{{");
-    let first = parts.next().unwrap_or("");
-    std::iter::once(first).chain(parts.filter_map(|part| Some(part.split_once("}}")?.1))).collect()
-}
-
 /// The column and the words of the first line in a piece of text that says something; what stands behind an action on its
 /// line belongs to that.
 fn first_line(text: &str, range: std::ops::Range<usize>) -> Option<(usize, &str)> {
@@ -331,7 +299,7 @@ fn shifted(lines: &str, by: isize) -> Option<String> {
     Some(lines.split('\n').map(line).collect::<Option<Vec<String>>>()?.join("\n"))
 }
 
-fn indent(text: &str, line: usize) -> usize {
+pub(super) fn indent(text: &str, line: usize) -> usize {
     let rest = text.get(line..).unwrap_or("");
     rest.len() - rest.trim_start_matches(' ').len()
 }

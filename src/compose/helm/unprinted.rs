@@ -1,0 +1,59 @@
+//! What a template would print with other values, where an edit writes.
+
+use super::inserts::indent;
+use super::template::{Kind, Piece};
+use crate::finding::Edit;
+
+/// Whether an edit of a template writes where something stands that was not printed this time: an action behind a new
+/// value, or the key of a new field in a condition or in a definition that is included beside it. `all` are the templates
+/// of the chart.
+pub(super) fn meets_unprinted(text: &str, edit: &Edit, all: &[(&str, Vec<Piece>)]) -> bool {
+    let (Some(before), Some(behind)) = (text.get(..edit.span.start as usize), text.get(edit.span.end as usize..))
+    else {
+        return false;
+    };
+    if !edit.text.contains('\n') {
+        let is_value = before.trim_end_matches(' ').ends_with(':') && !edit.text.is_empty();
+        return is_value && behind.trim_start_matches(' ').starts_with("{{");
+    }
+    let mut new = edit.text.lines().filter(|line| !line.trim().is_empty()).peekable();
+    let Some(column) = new.peek().map(|line| indent(line, 0)).filter(|_| edit.span.start == edit.span.end) else {
+        return false;
+    };
+    let key =
+        |line: &str| Some(line.get(column..)?.split_once(':')?.0.to_owned()).filter(|it| !it.starts_with([' ', '-']));
+    let is_beside =
+        |line: &&str| indent(line, 0) >= column || line.trim_start().starts_with("{{") || line.trim().is_empty();
+    let beside: Vec<&str> =
+        before.lines().rev().take_while(is_beside).chain(behind.lines().take_while(is_beside)).collect();
+    let included = definitions(all).filter(|(name, _)| beside.iter().any(|line| line.contains(name)));
+    let included: Vec<String> = included.map(|(_, body)| without_actions(body)).collect();
+    let is_included = |key: &str| {
+        included.iter().flat_map(|body| body.lines()).any(|line| line.trim_start().split(':').next() == Some(key))
+    };
+    let (before, behind) = (without_actions(before), without_actions(behind));
+    let is_written = |line: &&str| !line.trim().is_empty() && !line.trim_start().starts_with('#');
+    let is_inside = |line: &&str| indent(line, 0) >= column && !line.starts_with("---");
+    let above = before.lines().rev().filter(is_written).take_while(is_inside);
+    let siblings: Vec<String> =
+        above.chain(behind.lines().filter(is_written).take_while(is_inside)).filter_map(key).collect();
+    new.filter_map(key).any(|key| siblings.contains(&key) || is_included(&key))
+}
+
+/// The definitions of some templates: the name of each, in its quotes, and its text up to the next one.
+fn definitions<'t>(all: &'t [(&str, Vec<Piece>)]) -> impl Iterator<Item = (&'t str, &'t str)> {
+    all.iter().flat_map(|(text, pieces)| {
+        let starts = pieces.iter().filter(|piece| piece.kind == Kind::Define);
+        let ends = starts.clone().skip(1).map(|next| next.place.start).chain([text.len()]);
+        starts.zip(ends).filter_map(|(start, end)| {
+            Some((text.get(start.text.clone())?.split_once(' ')?.1.trim(), text.get(start.place.end..end)?))
+        })
+    })
+}
+
+/// The literal text of a template.
+fn without_actions(text: &str) -> String {
+    let mut parts = text.split("{{");
+    let first = parts.next().unwrap_or("");
+    std::iter::once(first).chain(parts.filter_map(|part| Some(part.split_once("}}")?.1))).collect()
+}
