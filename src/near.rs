@@ -10,6 +10,13 @@ pub(crate) fn nearest<'a>(name: &str, candidates: impl Iterator<Item = &'a str>)
         .map(|(_, candidate)| candidate)
 }
 
+/// Whether one name of an object may be written for another: it has all of that one's words, or that one all of its, or
+/// most of their letters are the same. To begin alike is not enough: `argocd-cm` and `argocd-redis`.
+pub(crate) fn may_be_meant(one: &str, other: &str) -> bool {
+    let has = |whole: &str, part: &str| part.split('-').all(|word| whole.split('-').any(|own| own == word));
+    has(one, other) || has(other, one) || strsim::osa_distance(one, other) * 3 <= one.len().max(other.len())
+}
+
 /// Whether two names of files differ in their endings alone, or in so few letters that it is no other word. Another number
 /// is another file.
 pub(crate) fn is_slip_of_file(one: &str, other: &str) -> bool {
@@ -24,7 +31,13 @@ pub(crate) fn is_slip_of_file(one: &str, other: &str) -> bool {
 
 #[cfg(test)]
 mod tests {
-    use super::{is_slip_of_file, nearest};
+    use super::{is_slip_of_file, may_be_meant, nearest};
+
+    #[test]
+    fn names_that_only_begin_alike_are_of_other_objects() {
+        assert!(may_be_meant("shop", "shop-api") && may_be_meant("shop-confg", "shop-config"));
+        assert!(!may_be_meant("argocd-cm", "argocd-redis-ha-configmap"));
+    }
 
     #[test]
     fn a_file_is_called_nearly_as_another() {

@@ -263,6 +263,19 @@ fn deep_values_are_refused() {
 }
 
 #[test]
+fn an_overlay_keeps_its_namespace_where_a_base_has_those_of_all() {
+    let namespace = |name| format!("{{apiVersion: v1, kind: Namespace, metadata: {{name: {name}}}}}\n");
+    let all = files(&[
+        ("base/kustomization.yaml", "resources: [namespaces.yaml]"),
+        ("base/namespaces.yaml", &["prod", "staging"].map(namespace).join("---\n")),
+        ("prod/kustomization.yaml", "{namespace: prod, resources: [../base]}"),
+    ]);
+    let mut help = None;
+    build(&all, "prod", |_, built| help = built.problems[0].help.clone());
+    assert!(help.as_ref().unwrap().starts_with("keep one Namespace"), "{help:?}");
+}
+
+#[test]
 fn a_wrong_path_is_corrected_to_one_that_is_taken() {
     let web = "{apiVersion: v1, kind: Service, metadata: {name: web}}";
     let help = |kustomization: &str, beside: &[(&str, &str)]| {

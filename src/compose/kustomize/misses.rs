@@ -51,7 +51,8 @@ impl Merge<'_> {
         let is_of_kind = |object: &&Object<'_>| kind.is_empty() || object.kind() == kind;
         let alike = objects.iter().filter(is_of_kind).find(|object| object.is_or_was(name));
         let near = || {
-            let near = near::nearest(name, objects.iter().filter(is_of_kind).map(Object::name))?;
+            let names = objects.iter().filter(is_of_kind).map(Object::name);
+            let near = near::nearest(name, names.filter(|other| near::may_be_meant(name, other)))?;
             let mut meant = objects.iter().filter(is_of_kind).filter(|object| object.name() == near);
             meant.any(|object| fits(object, patch)).then_some(near)
         };
@@ -88,7 +89,7 @@ impl Merge<'_> {
                         }
                         None if all.iter().any(|item| is_for(item, near)) => {
                             let step = format!("remove the patch: `{near}` comes nearest, and has one of its own");
-                            help(problem, step)
+                            help(Problem { kind: ProblemKind::LeftOver, ..problem }, step)
                         }
                         None => help(problem, format!("did you mean `{near}`?")),
                     }

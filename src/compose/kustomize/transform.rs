@@ -258,6 +258,10 @@ fn made_one<'s>(
     let are_both_meant = is_meant_for(first) && is_meant_for(object);
     let apart = "remove this line, and write `namespace` in the bases that have none: the two belong to different ones";
     let step = match other {
+        // Without the line, overlays that share the base would build the same objects.
+        _ if object.kind() == "Namespace" && first.root.place.source == object.root.place.source => {
+            "keep one Namespace in the file, or one in each overlay: this line gives all of them its name".to_owned()
+        }
         _ if object.is_cluster_wide() => apart.to_owned(),
         _ if object.is_generated() && (are_both_meant || is_generated_here && is_meant_for(object)) => format!(
             "write `behavior: merge` and `namespace: {}` in the generator, which then adds to the other one",
