@@ -40,11 +40,11 @@ pub(super) fn repositories(files: Vec<PathBuf>) -> Repositories {
         let known = listening.entry((folder.to_owned(), interpreter));
         *known.or_insert_with(|| programs::handles_stop(Path::new(folder), interpreter))
     };
-    let (played_in, stopper_in) = (once_a_folder(called::played_in), once_a_folder(called::stopper_in));
+    let (played_in, stoppers_in) = (once_a_folder(called::played_in), once_a_folder(called::stoppers_in));
     let commands_in = once_a_folder(called::commands_in);
     let repositories = repositories
         .with_players(move |manifest| called::player_of(Path::new(manifest), &played_in))
-        .with_stoppers(move |manifest| called::stopper_of(Path::new(manifest), &stopper_in))
+        .with_stoppers(move |manifest, workload| called::stopper_of(Path::new(manifest), workload, &stoppers_in))
         .with_commands(move |manifest| called::commands_above(Path::new(manifest), &commands_in));
     let repositories = repositories.with_appliers(|manifest| called::is_applied(Path::new(manifest)));
     repositories.with_fillers(|manifest| programs::filler_of(Path::new(manifest))).with_listeners(listens)

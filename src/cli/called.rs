@@ -124,7 +124,7 @@ fn entries(folder: &Path, depth: usize) -> Vec<DirEntry> {
     found
 }
 
-/// Files that name a manifest, each with the path that it has for it.
+/// Files, each with what it names.
 type Named = Arc<[(PathBuf, String)]>;
 
 /// How Podman is told to run a manifest, today and before its version 4.2.
@@ -178,21 +178,26 @@ pub(super) fn commands_above(manifest: &Path, commands: &dyn Fn(&Path) -> Arc<[C
     folders_above(manifest, &top).map(commands).collect()
 }
 
-/// The first of these files that scales something to no pod, and does not scale it up again.
-pub(super) fn stopper_in(folder: &Path) -> Option<PathBuf> {
-    let stops = |(_, text): &(PathBuf, String)| {
-        let Some((before, rest)) = text.rsplit_once("--replicas") else { return false };
+/// Those of these files that scale something to no pod, and do not scale it up again, each with its lines that scale.
+pub(super) fn stoppers_in(folder: &Path) -> Named {
+    let stopper = |(file, text): (PathBuf, String)| {
+        let (before, rest) = text.rsplit_once("--replicas")?;
         // An old ReplicaSet is scaled down for good.
         let mut words = before.rsplit('\n').next().unwrap_or("").split([' ', '/']);
-        rest.trim_start_matches(['=', ' ', '"', '\'']).starts_with('0')
-            && !words.any(|it| it == "rs" || it == "replicaset")
+        let stops = rest.trim_start_matches(['=', ' ', '"', '\'']).starts_with('0')
+            && !words.any(|it| it == "rs" || it == "replicaset");
+        let text = text.replace("\\\n", " ");
+        stops.then(|| (file, text.lines().filter(|line| line.contains("--replicas")).collect::<Vec<_>>().join(" ")))
     };
-    texts(folder).find(stops).map(|(file, _)| file)
+    texts(folder).filter_map(stopper).collect()
 }
 
-/// The nearest such file above a manifest, by its path in the project. `stopper` tells what [`stopper_in`] does.
-pub(super) fn stopper_of(manifest: &Path, stopper: &dyn Fn(&Path) -> Option<PathBuf>) -> Option<String> {
-    nearest(manifest, &context_of(manifest.parent()?)?, stopper)
+/// The nearest such file above a manifest that may mean a workload, by its path in the project. `stoppers` tells what
+/// [`stoppers_in`] does.
+pub(super) fn stopper_of(manifest: &Path, workload: &str, stoppers: &dyn Fn(&Path) -> Named) -> Option<String> {
+    let may_mean = |word: &str| word == workload || word.contains(['$', '<', '{']) || ["--all", "-l"].contains(&word);
+    let is_it = |(_, lines): &&(PathBuf, String)| lines.split([' ', '/', '"', '\'', '`']).any(may_mean);
+    nearest(manifest, &context_of(manifest.parent()?)?, |it| Some(stoppers(it).iter().find(is_it)?.0.clone()))
 }
 
 /// The file that the nearest folder above a manifest has for it, by its path in the project.

@@ -460,8 +460,13 @@ fn a_runbook_that_scales_to_no_pod_has_to_scale_up_itself() {
                template: {metadata: {labels: {app: web}}, spec: {containers: [{name: web, image: 'shop.net/web:1'}]}}\n---\n\
                apiVersion: autoscaling/v2\nkind: HorizontalPodAutoscaler\nmetadata: {name: web}\nspec: {minReplicas: 2, maxReplicas: 9, \
                scaleTargetRef: {apiVersion: apps/v1, kind: Deployment, name: web}}\n";
-    for (then, is_named) in [("kubectl apply -f web.yaml", true), ("kubectl scale deploy/web --replicas=2", false)] {
-        let script = format!("kubectl scale deploy/web --replicas=0\n{then}\n");
+    for (name, then, is_named) in [
+        ("web", "kubectl apply -f web.yaml", true),
+        ("$APP", "kubectl apply -f web.yaml", true),
+        ("api", "kubectl apply -f web.yaml", false),
+        ("web", "kubectl scale deploy/web --replicas=2", false),
+    ] {
+        let script = format!("kubectl scale deploy/{name} --replicas=0\n{then}\n");
         let said =
             first_finding("replicas-fight-autoscaler", &[("web.yaml", web), ("migrate.sh", &script)]).to_string();
         assert!(said.contains("edit-last-applied"), "{said}");

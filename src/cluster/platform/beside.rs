@@ -19,6 +19,9 @@ pub struct Repository {
 type Near = dyn Fn(&str) -> Option<Arc<Repository>> + Send + Sync;
 type Read = dyn Fn(&str) -> Option<String> + Send + Sync;
 type Teller = dyn Fn(&str) -> Option<String> + Send + Sync;
+
+/// The same for a workload of a name in that file.
+type Stopper = dyn Fn(&str, &str) -> Option<String> + Send + Sync;
 type Commands = dyn Fn(&str) -> Vec<Arc<[Command]>> + Send + Sync;
 type Applied = dyn Fn(&str) -> bool + Send + Sync;
 type Listens = dyn Fn(&str, Interpreter) -> Option<bool> + Send + Sync;
@@ -39,7 +42,7 @@ pub struct Repositories {
     read: Box<Read>,
     filler: Box<Teller>,
     player: Box<Teller>,
-    stopper: Box<Teller>,
+    stopper: Box<Stopper>,
     commands: Box<Commands>,
     applied: Box<Applied>,
     listens: Box<Listens>,
@@ -59,7 +62,7 @@ impl Repositories {
             read: Box::new(read),
             filler: Box::new(|_| None),
             player: Box::new(|_| None),
-            stopper: Box::new(|_| None),
+            stopper: Box::new(|_, _| None),
             commands: Box::new(|_| Vec::new()),
             applied: Box::new(|_| false),
             listens: Box::new(|_, _| None),
@@ -86,13 +89,13 @@ impl Repositories {
 
     /// Takes who finds the document or script that scales workloads to no pod, around the manifest at a location.
     #[must_use]
-    pub fn with_stoppers(self, stopper: impl Fn(&str) -> Option<String> + Send + Sync + 'static) -> Self {
+    pub fn with_stoppers(self, stopper: impl Fn(&str, &str) -> Option<String> + Send + Sync + 'static) -> Self {
         Self { stopper: Box::new(stopper), ..self }
     }
 
     /// The path of such a file, in the repository.
-    pub(crate) fn stopper_of(&self, location: &str) -> Option<String> {
-        (self.stopper)(location)
+    pub(crate) fn stopper_of(&self, location: &str, workload: &str) -> Option<String> {
+        (self.stopper)(location, workload)
     }
 
     /// Takes who finds the commands of scripts and pipelines in each folder above the manifest at a location.

@@ -11,9 +11,10 @@ const REMOVES_REPLICAS: &str = "replicas-fight-autoscaler";
 /// Adds the step that has to come first, where a document or a script of the project scales to no pod.
 pub(super) fn settle(diagnostics: &mut [Diagnostic], repositories: &Repositories, files: &[Option<&File>]) {
     let counts = |it: &&mut Diagnostic| it.rule.id == REMOVES_REPLICAS && it.severity > Severity::Info && !it.is_live;
-    for Diagnostic { finding, .. } in diagnostics.iter_mut().filter(counts) {
+    for Diagnostic { finding, object, .. } in diagnostics.iter_mut().filter(counts) {
         let file = files.get(finding.span.source.0 as usize).copied().flatten();
-        let stopper = file.and_then(|file| repositories.stopper_of(file.source.location()));
+        let stopper =
+            file.zip(object.as_ref()).and_then(|(file, it)| repositories.stopper_of(file.source.location(), &it.name));
         if let Some((help, stopper)) = finding.help.as_mut().zip(stopper) {
             help.push_str(&format!("; if `{stopper}` scales it to 0, let that scale it up again first: no apply will"));
         }
