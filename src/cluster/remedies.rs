@@ -9,6 +9,7 @@ mod whole;
 
 use std::time::Duration;
 
+use crate::cluster::numbers::arithmetic::{Round, resolve};
 use crate::cluster::numbers::rollout::DEFAULT_PERCENT;
 use crate::cluster::platform::alone::is_manager;
 use crate::cluster::platform::flagger::PRIMARY;
@@ -164,8 +165,7 @@ impl Cluster<'_> {
         let spec = self.template_of(workload)?.spec.block.as_ref()?.span;
         let cut_off = self.spot_of(workload).is_some_and(|spot| spot.notice < seconds);
         let too_long = seconds > self.thresholds.autoscaler_grace_limit;
-        // The pods of a Job that exists cannot be changed.
-        Some(repair.risky_if(cut_off || too_long || workload.kind == WorkloadKind::Job).set(spec, &[GRACE], seconds))
+        Some(repair.risky_if(cut_off || too_long).set(spec, &[GRACE], seconds))
     }
 
     /// How a workload without a budget gets one: in words, and as a change.
@@ -192,10 +192,10 @@ impl Cluster<'_> {
         }
         // While an evicted pod has nowhere to start, its budget lets no other one go.
         match self.tie_of(workload) {
-            None => (format!("{help}, unless there is only one node"), self.new_budget(workload)),
+            None => (format!("{help}, unless there is only one node"), self.new_budget(workload, &amount)),
             Some(Tie::Volumes { apart: true }) => {
                 let waits = "each drain then waits until the node before is back, with the volume on it";
-                (format!("{help}: {waits}"), self.new_budget(workload))
+                (format!("{help}: {waits}"), self.new_budget(workload, &amount))
             }
             Some(Tie::Volumes { apart: false }) => {
                 let ends = "their volumes stay where they are, and the drain of a node with two of them never ends";
@@ -230,17 +230,17 @@ impl Cluster<'_> {
         let written = workload.strategy.rolling.as_ref().and_then(|rolling| rolling.max_unavailable.known());
         // An update rounds a share down, a budget up.
         let is_small =
-            |share: i64| rollouts.iter().all(|it| share.saturating_mul(it.replicas) <= it.replicas / 2 * 100);
+            |share| rollouts.iter().all(|it| resolve(share, it.replicas, Round::Up) <= Some(it.replicas / 2));
         match written.unwrap_or(&DEFAULT_PERCENT) {
             _ if !is_brisk => Amount::Count(1),
-            Amount::Percent(share) if is_small(*share) => Amount::Percent(*share),
+            share @ Amount::Percent(_) if is_small(share) => share.clone(),
             _ => Amount::Count(rollouts.iter().map(|it| it.unavailable).min().unwrap_or(1).max(1)),
         }
     }
 
     /// A budget behind a workload, for the pods that the workload selects; `None` where that selects the pods of
     /// others, too: they would share the budget, or a Job would keep it from being counted.
-    fn new_budget(&self, workload: WorkloadRef<'_>) -> Option<Repair> {
+    fn new_budget(&self, workload: WorkloadRef<'_>, pace: &Amount) -> Option<Repair> {
         let selector = workload.body.selector.as_ref()?;
         let written = plain_labels(selector)?;
         // A workload that does not select its own pods is refused, and a budget like it would guard nothing.
@@ -260,8 +260,8 @@ impl Cluster<'_> {
         let labels = lasting.as_ref().and_then(plain_labels).unwrap_or(written);
         let mut metadata = vec![("name".to_owned(), Value::from(name))];
         metadata.extend(workload.object.namespace().map(|namespace| ("namespace".to_owned(), namespace.into())));
-        let amount = match self.pace_of(workload) {
-            Amount::Count(pods) => pods.into(),
+        let amount = match pace {
+            Amount::Count(pods) => (*pods).into(),
             share => share.to_string().into(),
         };
         let mut spec = vec![("maxUnavailable", amount)];

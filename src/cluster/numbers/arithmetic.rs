@@ -20,7 +20,7 @@ pub(in crate::cluster) enum Round {
 }
 
 /// What an amount comes to, of `total`; `None` for a string that is no percentage.
-pub(super) fn resolve(amount: &Amount, total: i64, round: Round) -> Option<i64> {
+pub(in crate::cluster) fn resolve(amount: &Amount, total: i64, round: Round) -> Option<i64> {
     match (amount, round) {
         (Amount::Count(count), _) => Some(*count),
         (Amount::Percent(percent), Round::Up) => Some(percent.saturating_mul(total).saturating_add(99).div_euclid(100)),

@@ -5,8 +5,8 @@ use foldhash::HashMap;
 
 use crate::cluster::relations::loose::OF_RELEASE;
 use crate::cluster::{Cluster, Need, Of, StrategyKind, Twice, WorkloadRef};
-use crate::finding::Severity;
-use crate::model::{Amount, Autoscaler, Field, Rolling, Spanned, Strategy, Workload};
+use crate::finding::{Severity, Subject};
+use crate::model::{Amount, Autoscaler, Field, Rolling, Spanned, Strategy, Workload, WorkloadKind};
 use crate::repair::{Change, Repair, Target, Value};
 use crate::source::Span;
 
@@ -40,6 +40,12 @@ impl Cluster<'_> {
             (true, _) if self.wish_for_several(workload.subject()).is_some() => Severity::Warning,
             _ => Severity::Info,
         })
+    }
+
+    /// Whether something is a bare Pod or a Job: once it exists, the API server refuses nearly any change of its pod.
+    pub(crate) fn is_unchangeable(&self, subject: Subject) -> bool {
+        let workload = subject.object().and_then(|id| self.workload(id));
+        workload.is_some_and(|it| matches!(it.kind, WorkloadKind::Pod | WorkloadKind::Job))
     }
 
     /// Whether a repair may be offered for what it makes of a workload as a whole: no second pod where there may be but

@@ -15,6 +15,9 @@ pub(in crate::lint) fn weigh(cluster: &Cluster, rule: &Rule, finding: &mut Findi
     if ADD_A_POD.contains(&rule.id) && is_info && cluster.has_many_workloads() {
         finding.repair = None;
     }
+    if rule.group != Group::Input && cluster.is_unchangeable(finding.subject) {
+        finding.repair = finding.repair.take().map(|repair| repair.risky_if(true));
+    }
     // A test may compare its files with what a program makes.
     if cluster.purpose_of_file(finding.span) == Purpose::Test && !is_about_us(rule) {
         finding.repair = None;
