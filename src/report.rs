@@ -271,7 +271,7 @@ pub struct Coverage {
 /// An order to a controller to render something in the cluster.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Release {
-    /// `HelmRelease`, `Application`.
+    /// `HelmRelease`, `HelmChart`, `Application`.
     pub kind: String,
     /// The file that it is in.
     pub path: String,

@@ -35,8 +35,8 @@ pub struct File {
     pub(super) origins: Vec<(Span, Origin)>,
     /// Whether a program writes it anew, as it says itself.
     pub(super) is_generated: bool,
-    /// The namespaces and names of the charts that Flux is to release.
-    pub(super) releases: Vec<(String, String)>,
+    /// The charts that Flux or k3s is to release: the kind of the order, the namespace and the name.
+    pub(super) releases: Vec<(&'static str, String, String)>,
     /// The oldest Kubernetes that a chart says it is for.
     pub(super) oldest: Option<Version>,
     /// Whether a chart says that nobody looks after it any more.
@@ -222,7 +222,7 @@ impl File {
 
     /// What its objects and its releases are called, as far as that is known.
     pub(in crate::lint) fn names(&self) -> impl Iterator<Item = &str> {
-        let releases = self.releases.iter().map(|(_, name)| name.as_str());
+        let releases = self.releases.iter().map(|(.., name)| name.as_str());
         releases.chain(self.objects.iter().map(Object::name)).filter(|name| !name.is_empty())
     }
 

@@ -9,6 +9,7 @@ mod frozen;
 mod generated;
 mod intent;
 mod live;
+mod lost;
 mod namesakes;
 pub(super) mod reach;
 mod restarted;
@@ -141,7 +142,7 @@ impl<'f> Project<'f> {
         let purposes = || worlds.map_or_else(|| Purposes::new(&sources), |worlds| worlds.purposes(&sources));
         let mut cluster = Cluster::new_knowing(&sources, objects, problems, &purposes, join);
         let all = by_id.iter().flatten();
-        let releases = all.clone().flat_map(|file| &file.releases).map(|(_, name)| name.as_str());
+        let releases = all.clone().flat_map(|file| &file.releases).map(|(.., name)| name.as_str());
         cluster.know_owner(all.flat_map(|file| &file.objects), releases, join);
         if let Some(worlds) = worlds.filter(|worlds| worlds.has_left_over()) {
             let folder = |id: SourceId| by_id.get(id.0 as usize)?.map(|file| folder_of(file.source.location()));
@@ -268,6 +269,7 @@ impl<'f> Project<'f> {
         });
         diagnostics.extend(self.finish_built(built));
         intent::settle(&mut diagnostics, |id| self.file(id));
+        lost::settle(&mut diagnostics, self.worlds, &self.files);
         copies::settle(&mut diagnostics, &self.files);
         frozen::settle(&mut diagnostics, &self.files);
         if let Some((repositories, _)) = &self.repositories {

@@ -5,7 +5,7 @@ use std::process::Stdio;
 
 use tempfile::TempDir;
 
-use crate::cli::{lameduck, outcome, project};
+use crate::cli::{lameduck, outcome, project, run};
 
 /// What `kubectl get ... -A -o yaml` prints of some objects.
 fn list(items: &[&str]) -> String {
@@ -119,6 +119,8 @@ fn pods_alone_stand_for_the_workload_that_made_them() {
     let report = check(&project(&[]), &dump, &["--output-format", "concise"]);
     assert_eq!(report.matches("[prestop-exceeds-grace-period]").count(), 1, "{report}");
     assert!(report.contains("(Deployment shop/carts)") && !report.contains("bare-pod"), "{report}");
+    let (_, saved, _) = run(&project(&[("pod.yaml", &pods[0])]), &["--output-format", "concise"]);
+    assert!(saved.contains("error[prestop-exceeds-grace-period]"), "{saved}");
 }
 
 #[test]

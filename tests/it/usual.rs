@@ -80,6 +80,10 @@ fn what_was_not_analysed_comes_with_the_command_that_does_it() {
     assert!(report.contains("\nnothing to check in 1 manifest"), "{report}");
     let (_, full, _) = run(&project(&[("web.yaml", release)]), &["--output-format=full"]);
     assert!(full.contains("web.yaml: HelmRelease `web`, which a controller renders: `helm get manifest"), "{full}");
+    let of_k3s = "apiVersion: helm.cattle.io/v1\nkind: HelmChart\nmetadata:\n  name: web\n  namespace: kube-system\n\
+                  spec:\n  targetNamespace: shop\n";
+    let (_, report, _) = run(&project(&[("web.yaml", of_k3s)]), &[]);
+    assert!(report.contains("`helm get manifest --namespace shop web | lameduck -`"), "{report}");
 }
 
 #[test]

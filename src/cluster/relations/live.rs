@@ -27,8 +27,8 @@ pub(in crate::cluster) struct Dump {
 }
 
 impl Dump {
-    /// A manifest that was exported once and is applied since looks the same. But nobody pipes it in, and it does not come
-    /// with others in one List.
+    /// A manifest that was exported once and is applied since looks the same. But nobody pipes it in, it does not come
+    /// with others in one List, and it is no pod that a controller has made.
     pub(in crate::cluster) fn new(sources: &Sources<'_>, objects: &[&Object]) -> Self {
         if !objects.iter().any(|object| object.live().is_some()) {
             return Self::default();
@@ -39,7 +39,8 @@ impl Dump {
         let is_here = |(id, object): (usize, &&Object)| {
             let neighbours = [id.checked_sub(1), id.checked_add(1)];
             object.live().is_some()
-                && (sources.get(object.span.source).is_some_and(|source| source.path == STDIN)
+                && (object.kind.value == "Pod" && object.live().is_some_and(|live| live.controller.is_some())
+                    || sources.get(object.span.source).is_some_and(|source| source.path == STDIN)
                     || neighbours.into_iter().flatten().any(|id| same_list(object, objects.get(id))))
         };
         let ids: Vec<bool> = objects.iter().enumerate().map(is_here).collect();

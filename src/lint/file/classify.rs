@@ -77,7 +77,7 @@ pub(super) fn of_metadata<'d>(document: &'d str, key: &str) -> Option<&'d str> {
 }
 
 /// What is behind a key at the beginning of a line, if no template expression is in it.
-fn plain_value<'l>(line: &'l str, key: &str) -> Option<&'l str> {
+pub(super) fn plain_value<'l>(line: &'l str, key: &str) -> Option<&'l str> {
     let value = line.strip_prefix(key)?;
     let value = value.split_once(" #").map_or(value, |(value, _)| value).trim();
     // An anchor stands before the value.

@@ -18,7 +18,7 @@ pub(in crate::lint) fn of(files: &[File]) -> Vec<Release> {
     let focus = || files.iter().filter(is_real);
     let mut releases = Vec::new();
     for file in focus() {
-        releases.extend(file.releases.iter().map(|(namespace, name)| release(file, "HelmRelease", namespace, name)));
+        releases.extend(file.releases.iter().map(|(kind, namespace, name)| release(file, kind, namespace, name)));
     }
     let orders = || focus().flat_map(|file| file.objects.iter().filter_map(move |object| Some((file, order(object)?))));
     if orders().next().is_some() {

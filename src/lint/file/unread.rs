@@ -22,11 +22,14 @@ impl File {
         number: u32,
     ) {
         self.manifests += 1;
-        if kind == "HelmRelease"
+        let by_k3s = (kind == "HelmChart" && model::group_of(api_version) == "helm.cattle.io").then_some("HelmChart");
+        if let Some(kind) = by_k3s.or((kind == "HelmRelease").then_some("HelmRelease"))
             && let Some(name) = classify::of_metadata(document, "name:")
         {
-            let namespace = classify::of_metadata(document, "namespace:").unwrap_or("");
-            self.releases.push((namespace.to_owned(), name.to_owned()));
+            let target =
+                by_k3s.and_then(|_| document.lines().find_map(|it| classify::plain_value(it, "  targetNamespace:")));
+            let namespace = target.or_else(|| classify::of_metadata(document, "namespace:")).unwrap_or("");
+            self.releases.push((kind, namespace.to_owned(), name.to_owned()));
         }
         if !model::is_custom(model::group_of(api_version)) {
             let value = api_version.as_ptr().addr().saturating_sub(document.as_ptr().addr());

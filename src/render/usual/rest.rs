@@ -187,8 +187,8 @@ fn releases(report: &Report) -> impl Iterator<Item = String> {
 /// The command that checks what a controller has rendered.
 pub(in crate::render) fn rendered_by(Release { kind, namespace, name, .. }: &Release) -> String {
     piped(&match (kind.as_str(), namespace.as_str()) {
-        ("HelmRelease", "") => format!("helm get manifest {name}"),
-        ("HelmRelease", namespace) => format!("helm get manifest --namespace {namespace} {name}"),
+        ("HelmRelease" | "HelmChart", "") => format!("helm get manifest {name}"),
+        ("HelmRelease" | "HelmChart", namespace) => format!("helm get manifest --namespace {namespace} {name}"),
         _ => format!("argocd app manifests {name}"),
     })
 }

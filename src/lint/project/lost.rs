@@ -1,0 +1,53 @@
+//! Values that are lost to a second key of their name, in files that are applied all the same.
+
+use crate::document::Document;
+use crate::finding::Severity;
+use crate::lint::worlds::Worlds;
+use crate::lint::worlds::paths::folder_of;
+use crate::lint::{File, locate};
+use crate::model::Body;
+use crate::report::Diagnostic;
+
+/// The rule about them.
+const TWICE: &str = "duplicate-key";
+
+/// Keys that do not decide whether pods are reached, and how they come and go.
+const BESIDE: &[&str] = &[
+    "affinity",
+    "annotations",
+    "cpu",
+    "imagePullPolicy",
+    "limits",
+    "memory",
+    "requests",
+    "resources",
+    "securityContext",
+];
+
+/// Those with which a whole object is lost.
+const OF_OBJECTS: &[&str] = &["apiVersion", "kind", "metadata", "spec"];
+
+/// Makes a warning of each such value, and of those in objects that have no say in that, unless Kustomize reads the file:
+/// kubectl and Argo CD take it.
+pub(super) fn settle(diagnostics: &mut [Diagnostic], worlds: Option<&Worlds>, files: &[Option<&File>]) {
+    let counts = |it: &&mut Diagnostic| it.rule.id == TWICE && it.severity == Severity::Error && it.built.is_none();
+    for diagnostic in diagnostics.iter_mut().filter(counts) {
+        let place = diagnostic.finding.span;
+        let Some(file) = files.get(place.source.0 as usize).copied().flatten() else { continue };
+        let Some(document) = Document::around(&file.source, place) else { continue };
+        let key = place.counted_from(document.base);
+        let key = document.text.get(key.start as usize..key.end as usize).unwrap_or("").trim_matches(['"', '\'']);
+        let is_built = |worlds: &Worlds| {
+            worlds.fate(file.id).is_some()
+                || worlds.is_input(file.id)
+                || worlds.is_written_for_flux(folder_of(file.source.location()))
+        };
+        let has_a_say = locate::object_at(file, place).is_some_and(|object| {
+            matches!(object.body, Body::Workload(_) | Body::Service(_) | Body::Budget(_) | Body::Autoscaler(_))
+        });
+        let is_decisive = OF_OBJECTS.contains(&key) || has_a_say && !BESIDE.contains(&key);
+        if !is_decisive && !worlds.is_some_and(is_built) {
+            diagnostic.severity = Severity::Warning;
+        }
+    }
+}
