@@ -60,6 +60,7 @@
 - {name: vault, source: "https://developer.hashicorp.com/vault/docs/configuration/storage/filesystem"}
 - {name: vaultwarden, source: "https://github.com/guerzon/vaultwarden/issues/27"}
 - {name: verdaccio, source: "https://github.com/verdaccio/verdaccio/issues/103"}
+- {name: wg-easy, source: "https://github.com/wg-easy/wg-easy/issues/1476"}
 - {name: wiremock, source: "https://wiremock.org/docs/verifying/"}
 - {name: woodpecker-server, source: "https://github.com/woodpecker-ci/helm/issues/42"}
 - {name: zabbix-server-mysql, source: "https://www.zabbix.com/documentation/current/en/manual/concepts/server/ha"}

@@ -34,7 +34,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
                 (cluster.answers_at_once(container)
                     || cluster.only_looks_on(container)
                     || cluster.is_held_otherwise(container)
-                    || cluster.is_never_two(container.workload)
+                    || cluster.is_away_at_updates(container.workload)
                     || finds_peers(container, &exposure))
                 .then_some(Severity::Info),
             ),

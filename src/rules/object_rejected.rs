@@ -7,11 +7,13 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
     for workload in cluster.workloads() {
         out.extend(cluster.rejections(workload).iter().map(|rejection| match rejection {
             Rejection::Name(name) if cluster.is_name_to_give(name) => {
-                finding(workload, rejection).severity(Severity::Info)
+                finding(cluster, workload, rejection).severity(Severity::Info)
             }
             // Without any `metadata` it is a piece to copy.
-            _ if workload.object.metadata.block.is_none() => finding(workload, rejection).severity(Severity::Info),
-            _ => finding(workload, rejection),
+            _ if workload.object.metadata.block.is_none() => {
+                finding(cluster, workload, rejection).severity(Severity::Info)
+            }
+            _ => finding(cluster, workload, rejection),
         }));
     }
     for (object, name) in cluster.rejected_names() {
@@ -70,7 +72,7 @@ fn to_zero(cluster: &Cluster, autoscaler: Of<'_, Autoscaler>) -> Option<Finding>
     })
 }
 
-fn finding(workload: WorkloadRef<'_>, rejection: &Rejection<'_>) -> Finding {
+fn finding(cluster: &Cluster, workload: WorkloadRef<'_>, rejection: &Rejection<'_>) -> Finding {
     let refused = format!("the API server refuses {}", workload.title());
     let finding = match rejection {
         Rejection::NoSelector(place, labels) => {
@@ -96,12 +98,7 @@ fn finding(workload: WorkloadRef<'_>, rejection: &Rejection<'_>) -> Finding {
                 (None, Some(block)) => finding.because(block.key, "the labels of the pods"),
                 (None, None) => finding,
             };
-            match missed {
-                Some((key, value)) => {
-                    finding.help(format!("write `{key}: {value}` in both: `selector` and the labels in `template`"))
-                }
-                None => finding.help("let `selector` name labels that the pods have"),
-            }
+            finding.help(cluster.agreeing_advice(workload, missed))
         }
         Rejection::Actions(container, name, place, actions) => {
             let possible = if name.ends_with("Probe") {

@@ -50,9 +50,10 @@ fn without_member(service: Of<'_, Service>, missed: &MissedMember<'_>) -> Findin
     let (set, finding) = match missed {
         MissedMember::Ordinal(set, label, [first, last]) => {
             let pods = if first == last { format!("only pod {first}") } else { format!("the pods {first} to {last}") };
+            let field = if *first == 0 { "`replicas`" } else { "`ordinals.start` and `replicas`" };
             let finding = Finding::at(label.place(), format!("{title} has no endpoints: {} has {pods}", set.title()))
                 .label("no such pod")
-                .help(format!("name a pod that exists, or set `replicas` of {}", set.title()));
+                .help(format!("name a pod that exists, or set {field} of {}", set.title()));
             (set, finding)
         }
         MissedMember::Name(set, label, ordinal) => {

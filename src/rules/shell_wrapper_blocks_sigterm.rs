@@ -56,12 +56,14 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         let advice = match process.entry.frame {
             _ if blocked == Blocked::InPassing => format!("let the `trap` wait as well: `{told}; wait`"),
             _ if blocked == Blocked::BetweenChores => {
-                "begin the script with `trap exit TERM` and write `sleep 60 & wait` for `sleep 60`, or make it a CronJob"
+                "begin the script with `trap exit TERM` and write `& wait` behind its `sleep`, or make it a CronJob"
                     .to_owned()
             }
             // What ends by itself would be started with growing pauses by the kubelet.
             _ if blocked == Blocked::BetweenRuns || process.declines_exec() => {
-                format!("begin the script with `trap 'kill $!; wait; exit' TERM`, and write `& wait $!` behind `{command}`")
+                format!(
+                    "begin the script with `trap 'kill $!; wait; exit' TERM`, and write `& wait $!` behind `{command}`"
+                )
             }
             Frame::Loop => format!("replace the loop with `exec {command}`: the kubelet restarts what ends"),
             Frame::Branch => format!("let each branch end with `exec`, as in `exec {command}`"),

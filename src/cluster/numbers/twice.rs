@@ -248,6 +248,12 @@ impl Cluster<'_> {
         ends_first && self.is_only_pod(workload)
     }
 
+    /// Whether a workload has one pod, which each update stops without waiting for the next one.
+    pub fn is_away_at_updates(&self, workload: WorkloadRef<'_>) -> bool {
+        self.is_never_two(workload)
+            || self.is_only_pod(workload) && self.rollouts_of(workload).any(|it| it.unavailable >= it.replicas)
+    }
+
     fn is_only_pod(&self, workload: WorkloadRef<'_>) -> bool {
         let one = self.replicas_of(workload).lowest == Some(1);
         one && !self.runs_several(workload) && !self.has_running_peer(workload)

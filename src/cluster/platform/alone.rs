@@ -4,7 +4,7 @@
 use super::data::{SELF_CONTAINED, holds};
 use super::image::{Image, is_sidecar};
 use crate::cluster::{Cluster, ContainerRef, WorkloadRef};
-use crate::model::{Container, EnvVar, Spanned, Storage, Volume};
+use crate::model::{Container, EnvVar, PodTemplate, Spanned, Storage, Volume};
 use crate::source::Span;
 
 /// Flags and variables by which controllers elect a leader, as letters alone.
@@ -31,6 +31,9 @@ const SOLE: &[(&str, &[&str], &str)] = &[
     ("thanos", &["compact"], "a bucket may have one compactor"),
     ("litestream", &["replicate"], "SQLite's file is for one pod"),
 ];
+
+/// Words in commands and in the names of containers that change the schema of a database.
+const MIGRATIONS: &[&str] = &["alembic", "flyway", "liquibase", "migrate", "migration", "migrations"];
 
 /// How the addresses of databases begin that run in the program itself.
 const EMBEDDED: &[&str] = &["sqlite:", "sqlite+", "sqlite3:", "jdbc:sqlite", "jdbc:h2:", "jdbc:hsqldb:", "jdbc:derby:"];
@@ -68,11 +71,7 @@ impl Cluster<'_> {
         let told = self.containers(workload).find_map(|container| {
             let lists = container.container.command.iter().chain(&container.container.args);
             let mut words = lists.flat_map(|list| &list.value).filter_map(|word| word.set());
-            words.find_map(|word| {
-                let flag = word.value.strip_prefix('-')?;
-                let (name, value) = flag.split_once('=').unwrap_or((flag, "true"));
-                Some((elects(name, value)?, word.place()))
-            })
+            words.find_map(|word| Some((election_by_flag(&word.value)?, word.place())))
         });
         let set = |variable: &EnvVar| Some((elects(&variable.name, variable.value.as_deref()?)?, variable.place));
         let mapped = || {
@@ -124,6 +123,16 @@ impl Cluster<'_> {
             .or_else(bot)
     }
 
+    /// Whether a new pod changes the schema of its database when it starts, with which an old one may not work.
+    pub fn migrates(&self, workload: WorkloadRef<'_>) -> bool {
+        let Some(PodTemplate { spec, .. }) = self.template_of(workload) else { return false };
+        spec.containers.iter().chain(&spec.init_containers).any(|container| {
+            let words = container.words().flatten().flat_map(str::split_whitespace);
+            let mut parts = words.chain([container.name()]).flat_map(|word| word.split(|it: char| !it.is_alphabetic()));
+            parts.any(|part| MIGRATIONS.contains(&part))
+        })
+    }
+
     /// Where something says that a pod keeps what it knows to itself, so that a second one would answer otherwise.
     pub(in crate::cluster) fn sign_of_state(&self, workload: WorkloadRef<'_>) -> Option<(Span, &'static str)> {
         let mapped = || {
@@ -132,6 +141,13 @@ impl Cluster<'_> {
         };
         self.containers(workload).find_map(state_in).or_else(mapped)
     }
+}
+
+/// What a word of a command says about an election.
+pub(super) fn election_by_flag(word: &str) -> Option<bool> {
+    let flag = word.strip_prefix('-')?;
+    let (name, value) = flag.split_once('=').unwrap_or((flag, "true"));
+    elects(name, value)
 }
 
 /// What a flag or a variable says about an election.

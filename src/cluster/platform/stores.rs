@@ -5,7 +5,7 @@ use std::sync::LazyLock;
 use foldhash::HashMap;
 use serde::Deserialize;
 
-use super::alone::is_in_front;
+use super::alone::{election_by_flag, is_in_front};
 use super::data;
 use super::image::{Image, is_sidecar};
 use crate::cluster::{Cluster, ContainerRef, WorkloadRef};
@@ -407,8 +407,8 @@ fn system_of(container: ContainerRef<'_>) -> Option<&'static System> {
         system.without.iter().any(|known| known == word || Some(known.as_str()) == word.split('=').next())
     });
     // An operator may be called after what it looks after.
-    let elects = is_among(&|word| word.starts_with("--leader-elect") || word.starts_with("--enable-leader-election"));
-    (is_started && !is_other && !elects).then_some(system)
+    let knows_elections = is_among(&|word| election_by_flag(word).is_some());
+    (is_started && !is_other && !knows_elections).then_some(system)
 }
 
 /// The folders that a container's variables and flags name.

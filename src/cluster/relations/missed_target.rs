@@ -82,6 +82,7 @@ impl Cluster<'_> {
                     resembles(only.object.name(), name)
                         || self.custom_resource_near(autoscaler.object).is_none()
                             && !are_regions(only.object.name(), name)
+                            && !self.serves_others(name, **only)
                 };
                 return Some(*only).filter(free).filter(is_sure);
             }
@@ -94,6 +95,16 @@ impl Cluster<'_> {
             like.next().filter(|_| like.next().is_none())
         });
         Some(MissedTarget::Name(target, *meant?))
+    }
+
+    /// Whether a Service of a name stands beside a workload that has one of its own, and is for other pods: something
+    /// that is not read here makes them.
+    fn serves_others(&self, name: &str, workload: WorkloadRef<'_>) -> bool {
+        let named = self.lookup().named(name).iter().filter_map(|&id| self.object(id));
+        let mut services = named.filter(|it| it.kind.value == "Service" && it.name() == name);
+        services.any(|service| self.distance(service, workload.object) <= Distance::Folder)
+            && self.services_of(workload).next().is_some()
+            && self.services_of(workload).all(|own| own.object.name() != name)
     }
 }
 

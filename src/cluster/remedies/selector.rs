@@ -1,8 +1,28 @@
 //! How a workload says which pods are its own.
 
 use crate::cluster::relations::release::lasting_labels;
-use crate::model::Labels;
+use crate::cluster::{Cluster, WorkloadRef};
+use crate::model::{Labels, Selector};
 use crate::yaml::is_string;
+
+impl Cluster<'_> {
+    /// How the selector of a workload and its pods come to agree on a label, without the pods leaving their Service.
+    pub fn agreeing_advice(&self, workload: WorkloadRef<'_>, missed: Option<(&str, &str)>) -> String {
+        let Some((key, wanted)) = missed else { return "let `selector` name labels that the pods have".to_owned() };
+        let own = self.template_of(workload).and_then(|pods| pods.labels.value(key));
+        let asks = |selector: &Selector| own.is_some() && selector.labels.value(key) == own;
+        match self.services_of(workload).find(|service| service.selector.as_ref().is_some_and(asks)).zip(own) {
+            Some((service, own)) => format!(
+                "write `{key}: {}` in `selector`, as {} has it; the selector of what exists already cannot change, so \
+                 there write `{key}: {}` on the pods and in all that selects them",
+                written(own),
+                service.title(),
+                written(wanted)
+            ),
+            None => format!("write `{key}: {}` in both: `selector` and the labels in `template`", written(wanted)),
+        }
+    }
+}
 
 /// How pods with some labels are selected by the workload that makes them. All labels count: one alone may be on the pods
 /// beside them, too, and versions that had no selector made it of all.

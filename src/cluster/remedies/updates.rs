@@ -153,13 +153,19 @@ impl Cluster<'_> {
         let obstacle = self.may_run_twice(workload).obstacle();
         match obstacle.filter(|obstacle| !matches!(obstacle.need, Need::Turn)) {
             Some(obstacle) if obstacle.is_of_each_pod() && is_several => one_by_one(),
-            None if self.keeps_apart(workload).is_some() && is_several => one_by_one(),
+            None if (self.keeps_apart(workload).is_some() || self.is_under_quota(workload)) && is_several => {
+                one_by_one()
+            }
             Some(obstacle) if is_several => format!("{}, write `type: {rolling}`", obstacle.condition()),
             Some(_) => format!("leave it, unless two pods may run at once: only then `{rolling}` keeps one answering"),
             None => {
                 let leads = self.may_have_one_ready(workload).then_some(", and pods that do not lead get Ready, too");
                 let mounts = || self.unknown_claim(workload).map(|_| ", and several nodes may mount its claim");
-                let more = leads.or_else(mounts).unwrap_or("");
+                let has_room =
+                    || self.is_under_quota(workload).then_some(", and its ResourceQuota has room for two pods");
+                let migrates =
+                    || self.migrates(workload).then_some(": the old one then works on the migrated database");
+                let more = leads.or_else(mounts).or_else(has_room).or_else(migrates).unwrap_or("");
                 format!("write `type: {rolling}`, if two versions may run side by side{more}")
             }
         }
@@ -224,7 +230,8 @@ impl Cluster<'_> {
             // Several pods may still go one by one.
             Some(_) if !alone => one_less(),
             Some(obstacle) if matches!(obstacle.need, Need::Turn) => {
-                ("set `maxUnavailable: 0` and `maxSurge: 1`, if two pods may run at once".to_owned(), None)
+                let room = if self.is_under_quota(workload) { ", and its ResourceQuota has room for them" } else { "" };
+                (format!("set `maxUnavailable: 0` and `maxSurge: 1`, if two pods may run at once{room}"), None)
             }
             Some(obstacle) if matches!(obstacle.need, Need::Folder(_)) && workload.kind == WorkloadKind::Deployment => {
                 (self.advise_recreate(workload, "", ": only that waits until the old server has ended"), None)

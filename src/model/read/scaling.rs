@@ -80,9 +80,16 @@ pub(super) fn scaled_object(object: &Fields<'_, '_>) -> Autoscaler {
 
 fn trigger(fields: &Fields<'_, '_>) -> Trigger {
     let metadata = fields.fields("metadata", &CUSTOM);
-    let in_flight = metadata.as_ref().and_then(|metadata| metadata.get("scaleOnInFlight"));
-    let is_off = |at: &At<'_>| matches!(at.node.value(), Value::Bool(false) | Value::Str("false"));
-    Trigger { place: fields.place(), kind: fields.text("type"), ignores_work: in_flight.filter(is_off).map(At::place) }
+    // Source: keda.sh, the scalers for AWS SQS and RabbitMQ.
+    let ignores_work =
+        [("scaleOnInFlight", "false"), ("excludeUnacknowledged", "true")].into_iter().find_map(|(key, so)| {
+            metadata
+                .as_ref()?
+                .get(key)
+                .filter(|at| at.node.text().trim_matches(['"', '\'']).eq_ignore_ascii_case(so))
+                .map(At::place)
+        });
+    Trigger { place: fields.place(), kind: fields.text("type"), ignores_work }
 }
 
 /// Source: kedacore/http-add-on `operator/apis/http/v1alpha1/httpscaledobject_types.go`.
