@@ -6,6 +6,7 @@ pub(super) mod budget;
 pub(super) mod countable;
 pub(super) mod moving;
 pub(super) mod node_local;
+mod own_delay;
 pub(super) mod probing;
 pub(super) mod quorum;
 pub(super) mod replicas;

@@ -1,20 +1,15 @@
 //! What happens to a container when its pod is deleted.
 
 use std::cell::LazyCell;
-use std::sync::LazyLock;
 use std::time::Duration;
 
-use serde::Deserialize;
-
-use crate::cluster::platform::data::matches;
-use crate::cluster::platform::habits::{ends_gently_by, is_helper, is_server, outlives};
-use crate::cluster::platform::image::{is_gateway_proxy, is_proxy, is_sidecar};
-use crate::cluster::platform::mesh::go_duration;
+use crate::cluster::platform::habits::{is_helper, is_server, outlives};
+use crate::cluster::platform::image::{is_proxy, is_sidecar};
 use crate::cluster::platform::mounted::file_at;
 use crate::cluster::platform::shellless::in_place;
-use crate::cluster::{Cluster, ContainerRef, DeafProgram, Feature, Image, WorkloadRef};
+use crate::cluster::{Cluster, ContainerRef, DeafProgram, Feature, WorkloadRef};
 use crate::finding::{Event, Phase, Timeline};
-use crate::hook::{self, AfterStop, Handler, Hook, Ineffective, Surroundings, Variable};
+use crate::hook::{self, Handler, Hook, Ineffective, Surroundings, Variable};
 use crate::model::Action;
 use crate::source::Span;
 
@@ -159,12 +154,6 @@ impl Cluster<'_> {
         }
     }
 
-    /// Whether the process itself goes on after the stop signal, as its flags, its environment or its image say, because it
-    /// never hears of it, or because its hook sends it another signal and gives it time.
-    pub fn delays_itself(&self, container: ContainerRef<'_>) -> bool {
-        self.works_on(container) || self.ignores_stop_signal(container)
-    }
-
     /// For how long all servers of a workload go on after their pod's deletion, by their hooks.
     pub fn shortest_delay(&self, workload: WorkloadRef<'_>) -> Duration {
         let has_ports = self.containers(workload).any(|it| !it.ports.is_empty() && !is_sidecar(it.container));
@@ -182,39 +171,6 @@ impl Cluster<'_> {
         let is_sooner = |other: ContainerRef<'_>| delay(other).is_some() && delay(other) < delay(container);
         let mut clients = self.containers(container.workload).filter(|other| !is_sidecar(other.container));
         is_proxy(container.container) && !self.is_exposed(container) && clients.any(is_sooner)
-    }
-
-    fn works_on(&self, container: ContainerRef<'_>) -> bool {
-        let is_told = told_delays(container).any(|(_, time, _)| time.is_none_or(|time| !is_zero(time)));
-        let by_image = container.image().map(Image::parse).is_some_and(|image| {
-            let mut images = OWN_DELAYS.iter().filter_map(|row| row.image.as_deref());
-            images.any(|pattern| matches(pattern, image.repository))
-        });
-        let is_trapped = || container.container.words().flatten().any(traps_with_delay);
-        let least = Duration::from_secs(self.thresholds.minimum_delay.unsigned_abs());
-        let is_configured =
-            || self.mounted_files(container).iter().any(|file| sets_delay(&file.path, &file.text.value, least));
-        is_told
-            || by_image
-            || is_gateway_proxy(container.container)
-            || self.ends_in_hook(container)
-            || is_trapped()
-            || is_configured()
-            || self.is_told_by_config_map(container, least)
-    }
-
-    /// Whether a variable from a ConfigMap tells a container's program to stay on.
-    fn is_told_by_config_map(&self, container: ContainerRef<'_>, least: Duration) -> bool {
-        let mut variables = self.mapped_variables(container).into_iter();
-        variables.any(|(_, name, time)| delay_of_variable(name).is_some() && lasts(time, "s", least))
-    }
-
-    fn ends_in_hook(&self, container: ContainerRef<'_>) -> bool {
-        let stop = self.hook_of(container).and_then(|hook| hook.stops.as_ref());
-        stop.is_some_and(|stop| {
-            stop.then != AfterStop::Ends
-                && stop.signal.is_some_and(|signal| ends_gently_by(container.container, signal))
-        })
     }
 
     /// Whether a container gets its stop signal while clients are still sent to it: it has no hook, or one that certainly takes
@@ -327,110 +283,6 @@ impl Cluster<'_> {
     }
 }
 
-/// A row of `data/own-delays.yaml`.
-#[derive(Deserialize)]
-#[serde(deny_unknown_fields, rename_all = "kebab-case")]
-struct OwnDelay {
-    #[serde(default)]
-    flag: Option<String>,
-    #[serde(default)]
-    word: Option<String>,
-    #[serde(default)]
-    variable: Option<String>,
-    #[serde(default)]
-    image: Option<String>,
-    #[serde(default)]
-    time: Option<TimeFormat>,
-    #[expect(dead_code, reason = "for readers of the list")]
-    source: String,
-}
-
-/// How a program reads for how long it is told to stay.
-#[derive(Copy, Clone, PartialEq, Eq, Deserialize)]
-#[serde(rename_all = "kebab-case")]
-enum TimeFormat {
-    /// `30s`, `1m30s`
-    Duration,
-    /// The same, and seconds without a unit.
-    Seconds,
-}
-
-impl TimeFormat {
-    fn read(self, text: &str) -> Option<Duration> {
-        let seconds = || text.parse().ok().filter(|_| self == Self::Seconds).map(Duration::from_secs);
-        seconds().or_else(|| go_duration(text).filter(|_| !text.is_empty()))
-    }
-}
-
-static OWN_DELAYS: LazyLock<Vec<OwnDelay>> =
-    LazyLock::new(|| crate::cluster::platform::data::rows(include_str!("../../../data/own-delays.yaml")));
-
-impl OwnDelay {
-    /// Whether a word, without the dashes in front of it, is the one that this is about.
-    fn is_told_by(&self, word: &str) -> bool {
-        let has = |known: &str| word.len() >= known.len() && word.to_ascii_lowercase().contains(known);
-        self.flag.as_deref().is_some_and(|known| word.starts_with(known)) || self.word.as_deref().is_some_and(has)
-    }
-}
-
-/// The times that a container's flags and variables name for staying on after the stop signal, with their places.
-pub(super) fn own_delays(container: ContainerRef<'_>) -> impl Iterator<Item = (Duration, Span)> {
-    told_delays(container).filter_map(|(row, time, place)| Some((row.time?.read(time?)?, place)))
-}
-
-/// The flags and variables that tell a container's program to stay on after the stop signal, with their values.
-fn told_delays(container: ContainerRef<'_>) -> impl Iterator<Item = (&OwnDelay, Option<&str>, Span)> {
-    let lists = || container.container.command.iter().chain(&container.container.args).flat_map(|list| &list.value);
-    let words = move || lists().filter_map(|word| Some((word.known()?.as_str(), word.place()?)));
-    let next = words().skip(1).map(|(word, _)| Some(word)).chain([None]);
-    let flags = words().zip(next).filter_map(|((word, place), next)| {
-        let flag = word.trim_start_matches('-');
-        let row = OWN_DELAYS.iter().find(|row| row.is_told_by(flag))?;
-        Some((row, word.split_once('=').map(|(_, value)| value).or(next), place))
-    });
-    let variables = container.container.env.iter();
-    flags.chain(variables.filter_map(|it| Some((delay_of_variable(&it.name)?, it.value.as_deref(), it.place))))
-}
-
-/// The delay that a variable of this name asks for.
-fn delay_of_variable(name: &str) -> Option<&'static OwnDelay> {
-    OWN_DELAYS.iter().find(|row| row.variable.as_deref().is_some_and(|known| name.contains(known)))
-}
-
-/// Whether a file of settings lets Traefik, Caddy or HAProxy go on accepting requests after the stop signal.
-fn sets_delay(path: &str, text: &str, least: Duration) -> bool {
-    let (keys, unit): (&[&str], _) = if path.ends_with("haproxy.cfg") {
-        (&["grace "], "ms")
-    } else {
-        (&["requestAcceptGraceTimeout", "shutdown_delay"], "s")
-    };
-    let mut times = text.lines().filter_map(|line| keys.iter().find_map(|key| line.trim_start().strip_prefix(key)));
-    times.any(|time| lasts(time.split('#').next().unwrap_or(time), unit, least))
-}
-
-/// Whether a text is a time of some length at least. A number alone has the unit.
-fn lasts(time: &str, unit: &str, least: Duration) -> bool {
-    let time = time.trim_matches([' ', ':', '=', '"', '\'']);
-    go_duration(time).or_else(|| go_duration(&format!("{time}{unit}"))).is_some_and(|time| time >= least)
-}
-
-/// Whether a script lets its shell wait on SIGTERM before it does anything else: `trap 'sleep 15; kill $pid' TERM`. One that
-/// does not wait for its program has left its place to that.
-fn traps_with_delay(script: &str) -> bool {
-    let mut lines = script.lines().filter(|line| !line.trim_start().starts_with('#'));
-    let delays = |line: &str| {
-        let rest = line.split_once("trap ")?.1;
-        let time = rest.trim_start_matches([' ', '\'', '"']).strip_prefix("sleep ")?.split([';', ' ']).next()?;
-        Some(time.parse::<u32>().ok()? > 0 && rest.contains("TERM"))
-    };
-    lines.any(|line| delays(line) == Some(true)) && script.contains("wait") && !script.contains("exec ")
-}
-
-/// `0`, `0s`, `0m0s`
-fn is_zero(time: &str) -> bool {
-    time.starts_with('0') && !time.contains(|letter: char| ('1'..='9').contains(&letter))
-}
-
 impl Grace {
     /// What the kubelet works with.
     pub fn duration(&self) -> Duration {
@@ -479,13 +331,4 @@ fn seconds(duration: Duration) -> f64 {
 
 fn stop_note(left: f64) -> String {
     format!("the process gets {left} s")
-}
-
-#[cfg(test)]
-mod tests {
-    #[test]
-    fn every_row_is_read() {
-        let text = include_str!("../../../data/own-delays.yaml");
-        assert_eq!(super::OWN_DELAYS.len(), text.lines().filter(|line| line.starts_with("- ")).count());
-    }
 }

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use super::shutdown::own_delays;
+use super::own_delay::own_delays;
 use crate::cluster::platform::image::{is_gateway_proxy, is_sidecar, serves_others, watches};
 use crate::cluster::platform::mesh::ISTIO_DRAIN;
 use crate::cluster::{Cluster, ContainerRef, Feature, WorkloadRef};

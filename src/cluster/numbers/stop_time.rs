@@ -10,7 +10,7 @@ use std::time::Duration;
 use self::programs::{PROGRAMS, Setting};
 use self::reader::{Reader, Written};
 use self::start::Start;
-use super::shutdown::own_delays;
+use super::own_delay::own_delays;
 use crate::cluster::platform::image::is_sidecar;
 use crate::cluster::{Cluster, ContainerRef, whole_seconds};
 use crate::source::Span;
