@@ -233,7 +233,8 @@ impl Worlds {
             }
         }
         let folders = self.all.iter().filter_map(|world| world.folder.as_ref());
-        neglected.passed_over.extend(folders.filter(|folder| orders_of.is_unnamed_legacy(folder, calls)).cloned());
+        let is_aside = |it: &&String| orders_of.is_unnamed_legacy(it, calls) || orders_of.is_switched_off(it, calls);
+        neglected.passed_over.extend(folders.filter(is_aside).cloned());
         (neglected, copied)
     }
 

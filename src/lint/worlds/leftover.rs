@@ -6,6 +6,7 @@ use std::sync::OnceLock;
 use foldhash::{HashMap, HashSet};
 
 use super::around::{Call, Calls};
+use super::called::Called;
 use super::is_below;
 use super::orders::is_of_examples;
 use super::paths::folder_of;
@@ -111,9 +112,19 @@ impl<'w> Told<'w> {
 
     /// Whether somebody is told to build a folder above one, whose kustomization does not lead to it.
     pub(super) fn is_left_out_above(&self, folder: &str) -> bool {
-        let is_built = |above: &&&str| self.recipes.contains_key(**above) && !self.tops.contains(**above);
-        let mut above = self.delivered.iter().filter(|above| is_below(folder, above)).filter(is_built).peekable();
+        let is_told =
+            |above: &&str| self.delivered.contains(above) || is_written_for_flux(above, self.by_flux, self.recipes);
+        let mut above = self.above(folder).filter(|above| self.recipes.contains_key(*above)).filter(is_told).peekable();
         above.peek().is_some() && above.all(|above| !roots::parts(self.recipes, above).contains(folder))
+    }
+
+    /// The same of one that nothing else names, and that has no orders: people apply those.
+    pub(super) fn is_switched_off(&self, folder: &str, calls: Calls<'_>) -> bool {
+        self.is_left_out_above(folder)
+            && !self.is_applied(folder)
+            && !begins_a_cluster(folder)
+            && !self.leads_to_orders(folder)
+            && !Called::new(&calls(folder), self.recipes).names(folder)
     }
 
     /// The folder in which the project of another one begins.
@@ -184,10 +195,12 @@ pub(super) fn up_from(folder: &str) -> impl Iterator<Item = &str> {
     std::iter::successors(Some(folder), |inner| Some(folder_of(inner)).filter(|above| above != inner))
 }
 
-/// Whether Flux applies the files of a folder as they are written. It goes into all folders below one without a
-/// kustomization.
+/// Whether Flux finds a folder by itself. From one without a kustomization it goes into all below, as far as the first ones
+/// that have one.
 pub(super) fn is_written_for_flux(folder: &str, by_flux: &BTreeSet<String>, recipes: &Recipes) -> bool {
-    up_from(folder).any(|top| by_flux.contains(top) && !recipes.contains_key(top))
+    let is_plain = |folder: &&str| !recipes.contains_key(*folder);
+    let above = up_from(folder).skip(1).take_while(is_plain);
+    Some(folder).filter(is_plain).into_iter().chain(above).any(|top| by_flux.contains(top))
 }
 
 /// Whether a folder has what others begin with.
@@ -353,6 +366,10 @@ mod tests {
         };
         assert_eq!(left_out(&["clusters/eu"]), [false, true]);
         assert_eq!(left_out(&["clusters"]), [false, false]);
+        let by_flux = BTreeSet::from(["clusters".to_owned()]);
+        let found_by_flux = Told { by_flux: &by_flux, ..told(&recipes, &roots, &[]) };
+        let is_off = |folder| found_by_flux.is_switched_off(folder, &|_| Vec::new());
+        assert_eq!(["clusters/eu", "clusters/eu/apps", "clusters/eu/trial"].map(is_off), [false, false, true]);
     }
 
     #[test]
