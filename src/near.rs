@@ -10,11 +10,28 @@ pub(crate) fn nearest<'a>(name: &str, candidates: impl Iterator<Item = &'a str>)
         .map(|(_, candidate)| candidate)
 }
 
-/// Whether one name of an object may be written for another: it has all of that one's words, or that one all of its, or
-/// most of their letters are the same. To begin alike is not enough: `argocd-cm` and `argocd-redis`.
-pub(crate) fn may_be_meant(one: &str, other: &str) -> bool {
-    let has = |whole: &str, part: &str| part.split('-').all(|word| whole.split('-').any(|own| own == word));
-    has(one, other) || has(other, one) || strsim::osa_distance(one, other) * 3 <= one.len().max(other.len())
+/// The same among the names of objects, which often begin and end alike: `shop-loki-config` is not `shop-proxy-config`.
+pub(crate) fn nearest_object<'a>(name: &str, candidates: impl Iterator<Item = &'a str>) -> Option<&'a str> {
+    nearest(name, candidates.filter(|other| may_be_meant(name, other)))
+}
+
+/// Whether two names differ in one letter, one has all words of the other, or the words that only one has are alike, or say of what kind an object is.
+fn may_be_meant(one: &str, other: &str) -> bool {
+    const OF_KINDS: &[&str] =
+        &["app", "cm", "config", "configmap", "deploy", "deployment", "secret", "secrets", "service", "svc"];
+    let own = |name: &str, beside: &str, more: &[&str]| -> String {
+        let is_own = |word: &&str| !beside.split(['-', '_', '.']).any(|it| it == *word) && !more.contains(word);
+        name.split(['-', '_', '.']).filter(is_own).collect::<String>().to_lowercase()
+    };
+    let are_alike = |more| {
+        let (ours, theirs) = (own(one, other, more), own(other, one, more));
+        strsim::osa_distance(&ours, &theirs) * 3 <= ours.len().max(theirs.len())
+    };
+    strsim::osa_distance(one, other) <= 1
+        || own(one, other, &[]).is_empty()
+        || own(other, one, &[]).is_empty()
+        || are_alike(&[])
+        || are_alike(OF_KINDS)
 }
 
 /// Whether two names of files differ in their endings alone, or in so few letters that it is no other word. Another number
@@ -36,7 +53,9 @@ mod tests {
     #[test]
     fn names_that_only_begin_alike_are_of_other_objects() {
         assert!(may_be_meant("shop", "shop-api") && may_be_meant("shop-confg", "shop-config"));
+        assert!(may_be_meant("shop-svc", "shop-service") && may_be_meant("shopapi", "shop-api"));
         assert!(!may_be_meant("argocd-cm", "argocd-redis-ha-configmap"));
+        assert!(!may_be_meant("shop-loki-config", "shop-proxy-config"));
     }
 
     #[test]

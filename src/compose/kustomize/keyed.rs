@@ -150,8 +150,9 @@ pub(super) fn merge<'s>(
         Fate::New => !is_there(item),
         Fate::Merged => false,
     };
-    let lost: Vec<&Node<'s>> = patch.iter().zip(&fates).filter(is_lost).map(|(item, _)| item).collect();
     let stays = |index: usize| made.iter().any(|slot| matches!(slot, Slot::Old(other) if *other == index));
+    let is_news = |item: &&Node<'s>| !old.iter().enumerate().any(|(index, own)| stays(index) && says_all_of(own, item));
+    let lost: Vec<&Node<'s>> = patch.iter().zip(&fates).filter(is_lost).map(|(item, _)| item).filter(is_news).collect();
     if !lost.is_empty() {
         let gone = old.iter().enumerate().filter(|(index, _)| !stays(*index)).map(|(_, item)| item);
         if !delete_all(&lost, &gone.collect::<Vec<_>>()) {
@@ -165,6 +166,14 @@ pub(super) fn merge<'s>(
         }
     }
     made.iter().filter_map(|slot| resolve(slot, &old)).cloned().collect()
+}
+
+/// Whether an item has all that another one has, be it by the default of a port's protocol.
+fn says_all_of(own: &Node<'_>, other: &Node<'_>) -> bool {
+    other.entries().iter().all(|entry| match own.get(&entry.key) {
+        Some(found) => found.is_same(&entry.value),
+        None => &*entry.key == "protocol" && entry.value.as_str() == Some("TCP"),
+    })
 }
 
 /// Whether items that are to be deleted mean all that is gone, by whatever they name: then nothing is lost that somebody

@@ -51,8 +51,7 @@ impl Merge<'_> {
         let is_of_kind = |object: &&Object<'_>| kind.is_empty() || object.kind() == kind;
         let alike = objects.iter().filter(is_of_kind).find(|object| object.is_or_was(name));
         let near = || {
-            let names = objects.iter().filter(is_of_kind).map(Object::name);
-            let near = near::nearest(name, names.filter(|other| near::may_be_meant(name, other)))?;
+            let near = near::nearest_object(name, objects.iter().filter(is_of_kind).map(Object::name))?;
             let mut meant = objects.iter().filter(is_of_kind).filter(|object| object.name() == near);
             meant.any(|object| fits(object, patch)).then_some(near)
         };

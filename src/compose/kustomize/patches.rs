@@ -224,7 +224,7 @@ fn meant_by(objects: &[Object<'_>], patch: &Node<'_>, is_open: bool) -> Result<u
                 }
                 // What is to be gone, and is not there, needs no other name.
                 None if deletes(patch) => help(problem, "remove the patch: there is nothing to delete"),
-                None => match (of_other_kind(objects, kind, name), near::nearest(name, known())) {
+                None => match (of_other_kind(objects, kind, name), near::nearest_object(name, known())) {
                     (Some(other), _) => {
                         let related = Some((other.place(), "this has its name".to_owned()));
                         let (version, kind) = (other.api_version(), other.kind());

@@ -352,7 +352,7 @@ pub(super) fn set_replicas<'s>(state: &mut State<'s>, item: &Node<'s>) {
         let problem = refused(place, format!("there is no workload `{name}` whose replicas could be set"));
         let has_scale = |object: &&Object<'s>| specs.iter().any(|spec| spec.concerns(object));
         let known = state.objects.iter().filter(has_scale).map(Object::name);
-        state.problems.push(match crate::near::nearest(name, known) {
+        state.problems.push(match crate::near::nearest_object(name, known) {
             Some(near) => help(problem, format!("did you mean `{near}`?")),
             None => help(problem, "remove this item, or correct the name"),
         });
