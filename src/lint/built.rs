@@ -190,9 +190,8 @@ impl Project<'_> {
                 let repeated = found.iter_mut().filter(|(rule, _)| rule.id == "duplicate-key");
                 let repeated = repeated.filter(|(_, finding)| finding.severity == Some(Severity::Warning));
                 repeated.for_each(|(_, finding)| finding.severity = Some(Severity::Info));
-                // Whether a field that the API does not know stops a release depends on who installs it.
                 let unknown = found.iter_mut().filter(|(rule, _)| rule.id == "misspelled-field");
-                unknown.for_each(|(_, it)| it.severity = it.severity.or(Some(Severity::Warning)));
+                unknown.for_each(|(_, finding)| dropped::by_helm(finding));
             }
             let blames_patches = RULES.iter().any(|rule| rule.id == "patch-without-effect" && config.selects(rule));
             let places = found.iter().map(|(_, finding)| finding.span);

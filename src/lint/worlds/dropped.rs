@@ -24,15 +24,45 @@ pub(in crate::lint) fn by_argo_cd(finding: &mut Finding, object: Option<&Object>
     }
 }
 
+/// Whether Helm stops at the field or drops it depends on who installs a chart.
+pub(in crate::lint) fn by_helm(finding: &mut Finding) {
+    finding.severity = finding.severity.or(Some(if is_beside(finding) { Severity::Info } else { Severity::Warning }));
+}
+
 fn drop_it(finding: &mut Finding, how: &str) {
     let Some((what, then)) = finding.message.split_once(DROPPED) else { return };
     if then.ends_with(REQUIRED) {
         return;
     }
-    let help = finding.help.as_deref().unwrap_or("");
-    // Nothing is lost with what is only to be removed, and no request with what a pod may not do.
-    let is_lost = !help.starts_with("remove") && !what.starts_with("`securityContext`");
+    // Nothing is lost with what is only to be removed.
+    let is_lost = !finding.help.as_deref().is_some_and(|help| help.starts_with("remove")) && !is_beside(finding);
     let most = if is_lost { Severity::Warning } else { Severity::Info };
     finding.severity = Some(finding.severity.map_or(most, |severity| severity.min(most)));
     finding.message = format!("{what}{how}{then}");
+}
+
+/// Parts of the names of fields without which no request is lost: what a pod may do, and what is kept of it afterwards.
+const BESIDE: &[&str] = &[
+    "annotations",
+    "automount",
+    "backofflimit",
+    "capabilities",
+    "fsgroup",
+    "jobshistory",
+    "privilege",
+    "pullpolicy",
+    "readonly",
+    "runas",
+    "security",
+    "ttlseconds",
+];
+
+/// Whether a finding is only about such fields, as they are written or as they were meant.
+fn is_beside(finding: &Finding) -> bool {
+    let is_one = |name: &str| BESIDE.iter().any(|part| name.to_ascii_lowercase().contains(part));
+    let named = finding.message.split_once(DROPPED).and_then(|(what, _)| what.split_once(" has no field "));
+    let meant = finding.help.as_deref().and_then(|help| help.strip_prefix("write `")?.split('`').next());
+    named.is_some_and(|(mapping, fields)| {
+        mapping == "`securityContext`" || meant.is_some_and(is_one) || fields.split(',').all(is_one)
+    })
 }
