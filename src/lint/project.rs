@@ -21,6 +21,7 @@ pub(super) mod weigh;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
+use self::weigh::BLOCKS_DRAINS;
 use super::built::Instance;
 use super::built::evidence::Evidence;
 use super::coverage::coverage;
@@ -256,7 +257,9 @@ impl<'f> Project<'f> {
                 if finding.message.contains(DROPPED) {
                     self.tell_who_drops(&mut finding);
                 }
-                let finds_pods = || rule.id == NO_PODS && self.guards_what_is_built(&finding);
+                // Beside a forgotten file a budget that is built has more pods than are written there.
+                let miscounts = || rule.id == BLOCKS_DRAINS && of.is_some_and(|id| self.fate(id) == Some(Fate::Built));
+                let finds_pods = || (rule.id == NO_PODS || miscounts()) && self.guards_what_is_built(&finding);
                 (counts && reported.has(&finding, group) && !finds_pods()).then_some((rule, finding))
             }));
         }
@@ -269,7 +272,6 @@ impl<'f> Project<'f> {
         });
         diagnostics.extend(self.finish_built(built));
         intent::settle(&mut diagnostics, |id| self.file(id));
-        lost::settle(&mut diagnostics, self.worlds, &self.files);
         copies::settle(&mut diagnostics, &self.files);
         frozen::settle(&mut diagnostics, &self.files);
         if let Some((repositories, _)) = &self.repositories {
@@ -281,6 +283,7 @@ impl<'f> Project<'f> {
             forgotten::settle(&mut diagnostics, worlds, repositories, &self.files);
         }
         ended::settle(&mut diagnostics, self.history, &self.files, &self.sources, self.worlds, &groups);
+        lost::settle(&mut diagnostics, self.worlds, &self.files);
         silence::reclassify(&mut diagnostics, &groups);
         added::keep_wanted(&mut diagnostics, &groups);
         if let Some((repositories, _)) = &self.repositories {

@@ -195,7 +195,7 @@ fn is_alb(route: Of<'_, Route>) -> bool {
 /// Whether a route may be one for GKE, whose controller takes Ingresses without a class, too.
 /// Source: <https://cloud.google.com/kubernetes-engine/docs/concepts/ingress#gke-ingress-controller-behavior>
 fn is_of_google(route: Of<'_, Route>) -> bool {
-    class_of(route).is_none_or(|class| class.starts_with("gce"))
+    route.object.kind.value != "VirtualService" && class_of(route).is_none_or(|class| class.starts_with("gce"))
 }
 
 /// Where an Ingress is written to be a load balancer of Google's, if that reaches a Service by its pods alone: it has no port

@@ -44,8 +44,8 @@ impl Purpose {
             OF_VARIANTS.iter().any(|known| last.eq_ignore_ascii_case(known))
         };
         let mut pairs = folders.split('/').zip(folders.split('/').skip(1));
-        // As RSpec has them.
-        if pairs.clone().any(|pair| pair == ("spec", "fixtures")) {
+        // As RSpec has them, and tests of policies.
+        if pairs.clone().any(|pair| matches!(pair, ("spec", "fixtures") | ("fixtures", "violations"))) {
             return Self::Test;
         }
         // What a new application is copied from.

@@ -282,8 +282,10 @@ fn lost_value(duplicate: &Duplicate, values: [Node<'_>; 2]) -> Problem {
 
 /// Annotations whose value is a list, with a comma between its items.
 /// Source: argo-cd `docs/user-guide/sync-options.md`, `compare-options.md`; helm.sh, "Chart Hooks"; doc.traefik.io,
-/// "Traefik & Kubernetes with Ingress".
+/// "Traefik & Kubernetes with Ingress"; aws-load-balancer-controller `docs/guide/ingress/annotations.md`.
 const LISTS: &[&str] = &[
+    "alb.ingress.kubernetes.io/load-balancer-attributes",
+    "alb.ingress.kubernetes.io/target-group-attributes",
     "argocd.argoproj.io/compare-options",
     "argocd.argoproj.io/sync-options",
     "helm.sh/hook",

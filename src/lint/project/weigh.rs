@@ -112,7 +112,7 @@ const SEVERAL: &str = "single-replica";
 const ADD_A_POD: &[&str] = &["autoscaler-floor", SEVERAL];
 
 /// The rule about what only a drain shows: nobody drains a cluster on their own machine.
-const BLOCKS_DRAINS: &str = "pdb-blocks-eviction";
+pub(super) const BLOCKS_DRAINS: &str = "pdb-blocks-eviction";
 
 /// Rules about what nearly every workload lacks, and most owners do without.
 const PRECAUTIONS: &[&str] = &["missing-prestop-delay", "missing-pdb", "single-replica"];
