@@ -71,10 +71,15 @@ impl<'r> Called<'r> {
 
     /// Whether something else is to be built or applied, and a folder is not.
     pub(super) fn passes_over(&self, folder: &str) -> bool {
-        self.names_only_others(folder) && !self.open.iter().any(|pattern| pattern.may_mean(folder))
+        self.are_known && !self.may_name(folder)
     }
 
-    /// The same, whatever paths mean that are all placeholders.
+    /// Whether a folder is among what is to be built or applied, or a path that is all placeholders may mean it.
+    pub(super) fn may_name(&self, folder: &str) -> bool {
+        self.names(folder) || self.open.iter().any(|pattern| pattern.may_mean(folder))
+    }
+
+    /// Whether only others are named, whatever such paths mean.
     pub(super) fn names_only_others(&self, folder: &str) -> bool {
         self.are_known && !self.names(folder)
     }

@@ -110,21 +110,33 @@ impl<'w> Told<'w> {
         self.open.iter().any(|pattern| pattern.may_mean(folder))
     }
 
-    /// Whether somebody is told to build a folder above one, whose kustomization does not lead to it.
+    /// Whether somebody is told to build a folder above one, and nothing that is built leads to it.
     pub(super) fn is_left_out_above(&self, folder: &str) -> bool {
-        let is_told =
-            |above: &&str| self.delivered.contains(above) || is_written_for_flux(above, self.by_flux, self.recipes);
-        let mut above = self.above(folder).filter(|above| self.recipes.contains_key(*above)).filter(is_told).peekable();
-        above.peek().is_some() && above.all(|above| !roots::parts(self.recipes, above).contains(folder))
+        self.above(folder).any(|above| self.is_built(above)) && !self.parts().contains(folder)
     }
 
-    /// The same of one that nothing else names, and that has no orders: people apply those.
+    /// The same of one that nothing may name, that is no variant of what is built, and that has no orders: people apply
+    /// those.
     pub(super) fn is_switched_off(&self, folder: &str, calls: Calls<'_>) -> bool {
         self.is_left_out_above(folder)
             && !self.is_applied(folder)
             && !begins_a_cluster(folder)
-            && !self.leads_to_orders(folder)
-            && !Called::new(&calls(folder), self.recipes).names(folder)
+            && roots::parts(self.recipes, folder)
+                .iter()
+                .all(|it| !self.parts().contains(it) && !self.orders.contains(it))
+            && !Called::new(&calls(folder), self.recipes).may_name(folder)
+    }
+
+    /// Whether somebody is told to build the kustomization of a folder, or Flux finds it.
+    fn is_built(&self, folder: &str) -> bool {
+        self.recipes.contains_key(folder)
+            && (self.delivered.contains(folder) || is_written_for_flux(folder, self.by_flux, self.recipes))
+    }
+
+    /// All that these are made of.
+    fn parts(&self) -> &HashSet<&'w str> {
+        let built = self.recipes.keys().map(String::as_str).filter(|folder| self.is_built(folder));
+        self.parts.get_or_init(|| roots::parts_of_all(self.recipes, built))
     }
 
     /// The folder in which the project of another one begins.
@@ -175,7 +187,7 @@ impl<'w> Told<'w> {
             user != folder && !is_below(user, folder) && recipe.names.iter().any(|(path, _)| is_piece(path))
         };
         let is_delivered_as_parts = || {
-            let parts = self.parts.get_or_init(|| roots::parts_of_all(self.recipes, self.delivered.iter().copied()));
+            let parts = self.parts();
             !parts.contains(folder) && parts.iter().filter(|part| is_piece(part)).count() >= SEVERAL
         };
         (self.delivered.iter().any(|path| is_piece(path))
@@ -370,6 +382,8 @@ mod tests {
         let found_by_flux = Told { by_flux: &by_flux, ..told(&recipes, &roots, &[]) };
         let is_off = |folder| found_by_flux.is_switched_off(folder, &|_| Vec::new());
         assert_eq!(["clusters/eu", "clusters/eu/apps", "clusters/eu/trial"].map(is_off), [false, false, true]);
+        let here = Call { file: "/up.sh".to_owned(), path: ".".to_owned(), is_there: true, is_plain: true };
+        assert!(!found_by_flux.is_switched_off("clusters/eu/trial", &|_| vec![here.clone()]));
     }
 
     #[test]
