@@ -141,7 +141,7 @@ fn reads_one_of(block: &str, names: &BTreeSet<String>) -> bool {
     block.split("file(").skip(1).any(|call| {
         let path = call.split([')', ',']).next().unwrap_or(call).trim();
         let name = path.trim_matches('"').rsplit('/').next().unwrap_or(path);
-        names.contains(name) || name.contains('}') || !path.starts_with('"')
+        names.contains(name) || name.contains('$') || !path.starts_with('"')
     })
 }
 
@@ -185,7 +185,8 @@ fn has_unbuilt_patches(name: &str, text: &str) -> bool {
 
 /// The charts that keys name, on lines of their own or between braces.
 fn charts_in(text: &str) -> impl Iterator<Item = String> {
-    text.lines().flat_map(|line| std::iter::once(line).chain(line.split(['{', ',']).skip(1))).filter_map(by_key)
+    let lines = text.lines().filter(|line| !["abels: {", "selector: {"].iter().any(|key| line.contains(key)));
+    lines.flat_map(|line| std::iter::once(line).chain(line.split(['{', ',']).skip(1))).filter_map(by_key)
 }
 
 /// The chart of a line such as `chart: charts/shop`.

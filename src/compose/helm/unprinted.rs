@@ -26,18 +26,29 @@ pub(super) fn meets_unprinted(text: &str, edit: &Edit, all: &[(&str, Vec<Piece>)
         |line: &&str| indent(line, 0) >= column || line.trim_start().starts_with("{{") || line.trim().is_empty();
     let beside: Vec<&str> =
         before.lines().rev().take_while(is_beside).chain(behind.lines().take_while(is_beside)).collect();
-    let included = definitions(all).filter(|(name, _)| beside.iter().any(|line| line.contains(name)));
-    let included: Vec<String> = included.map(|(_, body)| without_actions(body)).collect();
-    let is_included = |key: &str| {
-        included.iter().flat_map(|body| body.lines()).any(|line| line.trim_start().split(':').next() == Some(key))
-    };
+    let included = included_by(&beside.concat(), all);
     let (before, behind) = (without_actions(before), without_actions(behind));
     let is_written = |line: &&str| !line.trim().is_empty() && !line.trim_start().starts_with('#');
     let is_inside = |line: &&str| indent(line, 0) >= column && !line.starts_with("---");
     let above = before.lines().rev().filter(is_written).take_while(is_inside);
     let siblings: Vec<String> =
         above.chain(behind.lines().filter(is_written).take_while(is_inside)).filter_map(key).collect();
-    new.filter_map(key).any(|key| siblings.contains(&key) || is_included(&key))
+    new.filter_map(key).any(|key| siblings.contains(&key) || included.contains(&key))
+}
+
+/// The outermost keys that the definitions print which a text includes, be it by way of others.
+fn included_by(text: &str, all: &[(&str, Vec<Piece>)]) -> Vec<String> {
+    let (mut unused, mut texts, mut keys) = (definitions(all).collect::<Vec<_>>(), vec![text], Vec::new());
+    while let Some(text) = texts.pop() {
+        for (_, body) in unused.extract_if(.., |(name, _)| text.contains(*name)) {
+            let printed = without_actions(body);
+            let lines = printed.lines().filter(|line| !line.trim().is_empty());
+            let column = lines.clone().map(|line| indent(line, 0)).min().unwrap_or(0);
+            keys.extend(lines.filter_map(|line| Some(line.get(column..)?.split_once(':')?.0.to_owned())));
+            texts.push(body);
+        }
+    }
+    keys
 }
 
 /// The definitions of some templates: the name of each, in its quotes, and its text up to the next one.
