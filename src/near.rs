@@ -15,23 +15,27 @@ pub(crate) fn nearest_object<'a>(name: &str, candidates: impl Iterator<Item = &'
     nearest(name, candidates.filter(|other| may_be_meant(name, other)))
 }
 
-/// Whether two names differ in one letter, one has all words of the other, or the words that only one has are alike, or say of what kind an object is.
+/// Whether two names differ by a slip, by a word more, by a word that is cut short, or by words for what an object is.
 fn may_be_meant(one: &str, other: &str) -> bool {
     const OF_KINDS: &[&str] =
-        &["app", "cm", "config", "configmap", "deploy", "deployment", "secret", "secrets", "service", "svc"];
+        &["api", "app", "cm", "config", "configmap", "deployment", "secret", "secrets", "server", "service", "svc"];
     let own = |name: &str, beside: &str, more: &[&str]| -> String {
         let is_own = |word: &&str| !beside.split(['-', '_', '.']).any(|it| it == *word) && !more.contains(word);
         name.split(['-', '_', '.']).filter(is_own).collect::<String>().to_lowercase()
     };
-    let are_alike = |more| {
-        let (ours, theirs) = (own(one, other, more), own(other, one, more));
-        strsim::osa_distance(&ours, &theirs) * 3 <= ours.len().max(theirs.len())
-    };
+    let are_alike = |one: &str, other: &str| strsim::osa_distance(one, other) * 3 <= one.len().max(other.len());
+    let (ours, theirs) = (own(one, other, &[]), own(other, one, &[]));
     strsim::osa_distance(one, other) <= 1
-        || own(one, other, &[]).is_empty()
-        || own(other, one, &[]).is_empty()
-        || are_alike(&[])
-        || are_alike(OF_KINDS)
+        || is_short_for(&ours, &theirs)
+        || is_short_for(&theirs, &ours)
+        || are_alike(&ours, &theirs)
+        || are_alike(&own(one, other, OF_KINDS), &own(other, one, OF_KINDS))
+}
+
+/// Whether a word begins as another one does, and has only letters of it, in their order: `srv` and `server`.
+fn is_short_for(short: &str, long: &str) -> bool {
+    let mut letters = long.chars();
+    short.chars().take(1).all(|first| long.starts_with(first)) && short.chars().all(|own| letters.any(|it| it == own))
 }
 
 /// Whether two names of files differ in their endings alone, or in so few letters that it is no other word. Another number
@@ -54,6 +58,7 @@ mod tests {
     fn names_that_only_begin_alike_are_of_other_objects() {
         assert!(may_be_meant("shop", "shop-api") && may_be_meant("shop-confg", "shop-config"));
         assert!(may_be_meant("shop-svc", "shop-service") && may_be_meant("shopapi", "shop-api"));
+        assert!(may_be_meant("shop-srv", "shop-server") && may_be_meant("shop-server", "shop-service"));
         assert!(!may_be_meant("argocd-cm", "argocd-redis-ha-configmap"));
         assert!(!may_be_meant("shop-loki-config", "shop-proxy-config"));
     }

@@ -186,7 +186,7 @@ pub(super) fn stoppers_in(folder: &Path) -> Named {
         let mut words = before.rsplit('\n').next().unwrap_or("").split([' ', '/']);
         let stops = rest.trim_start_matches(['=', ' ', '"', '\'']).starts_with('0')
             && !words.any(|it| it == "rs" || it == "replicaset");
-        let text = text.replace("\\\n", " ");
+        let text = text.replace('\r', "").replace("\\\n", " ");
         stops.then(|| (file, text.lines().filter(|line| line.contains("--replicas")).collect::<Vec<_>>().join(" ")))
     };
     texts(folder).filter_map(stopper).collect()
@@ -195,8 +195,9 @@ pub(super) fn stoppers_in(folder: &Path) -> Named {
 /// The nearest such file above a manifest that may mean a workload, by its path in the project. `stoppers` tells what
 /// [`stoppers_in`] does.
 pub(super) fn stopper_of(manifest: &Path, workload: &str, stoppers: &dyn Fn(&Path) -> Named) -> Option<String> {
-    let may_mean = |word: &str| word == workload || word.contains(['$', '<', '{']) || ["--all", "-l"].contains(&word);
-    let is_it = |(_, lines): &&(PathBuf, String)| lines.split([' ', '/', '"', '\'', '`']).any(may_mean);
+    const FOR_ANY: &[&str] = &["--all", "--filename", "--selector", "-f", "-l", "xargs"];
+    let may_mean = |word: &str| word == workload || word.contains(['$', '<', '{']) || FOR_ANY.contains(&word);
+    let is_it = |(_, lines): &&(PathBuf, String)| lines.split([' ', '/', '=', ';', '"', '\'', '`']).any(may_mean);
     nearest(manifest, &context_of(manifest.parent()?)?, |it| Some(stoppers(it).iter().find(is_it)?.0.clone()))
 }
 

@@ -132,11 +132,12 @@ fn finding(cluster: &Cluster, workload: WorkloadRef<'_>, rejection: &Rejection<'
         )
         .label("not in an init container")
         .help(format!("remove `{field}`, or write `restartPolicy: Always` if the container runs beside the others")),
-        Rejection::PortName(container, name, mistake) => {
-            Finding::at(name.span, format!("{refused}: container `{}` has a port name {mistake}", container.name()))
-                .label(invalid(name))
-                .help("write a name of up to 15 small letters, digits and dashes, wherever the port is named")
-        }
+        Rejection::PortName(container, name, mistake) => Finding::at(
+            name.span,
+            format!("{refused}: container `{}` has a port name {mistake}{}", container.name(), foreign(name)),
+        )
+        .label("no valid name")
+        .help("write a name of up to 15 small letters, digits and dashes, wherever the port is named"),
         Rejection::Name(name) => misnamed(&refused, name),
         Rejection::NoVolume(container, volume, near) => {
             let name = &volume.value;
@@ -209,14 +210,13 @@ fn finding(cluster: &Cluster, workload: WorkloadRef<'_>, rejection: &Rejection<'
 }
 
 fn misnamed(refused: &str, name: &Spanned<String>) -> Finding {
-    let message = format!("{refused}: `{}` is no valid name, which takes small letters, digits and dashes", name.value);
-    Finding::at(name.span, message).label(invalid(name)).help("write another name, wherever it is used")
+    let takes = "which takes small letters, digits and dashes";
+    let message = format!("{refused}: `{}` is no valid name, {takes}{}", name.value, foreign(name));
+    Finding::at(name.span, message).label("no valid name").help("write another name, wherever it is used")
 }
 
 /// A letter of another script may look like a Latin one.
-fn invalid(name: &str) -> String {
-    match name.chars().find(|letter| !letter.is_ascii()) {
-        Some(letter) => format!("`{letter}` is U+{:04X}, and no plain letter", u32::from(letter)),
-        None => "no valid name".to_owned(),
-    }
+fn foreign(name: &str) -> String {
+    let letter = name.chars().find(|letter| !letter.is_ascii());
+    letter.map_or_else(String::new, |letter| format!(": `{letter}` is U+{:04X}", u32::from(letter)))
 }

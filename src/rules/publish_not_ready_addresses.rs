@@ -39,15 +39,10 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         let outside = !cluster.is_inside(service);
         // What it selects is not here: a leader by a label that only exists at run time, perhaps.
         let elsewhere = cluster.workloads_of_service(service).next().is_none();
-        // The only pod is Ready from its start, and no other one takes its requests while it stops.
-        let is_always_ready = |workload| {
-            cluster.replicas_of(workload).lowest == Some(1)
-                && cluster.containers(workload).all(|it| it.probes().next().is_none())
-        };
         let harmless = elsewhere
-            || cluster.workloads_of_service(service).all(is_always_ready)
             || cluster.is_only_scraped(service)
-            || cluster.has_to_be_reached_unready(service);
+            || cluster.has_to_be_reached_unready(service)
+            || cluster.leads_to_one_plain_pod(service);
         let severity = if by == PublishedBy::Annotation || harmless || service.serves_peers() && !outside {
             Some(Severity::Info)
         } else {

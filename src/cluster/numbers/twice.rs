@@ -6,7 +6,7 @@ use std::collections::HashSet;
 use crate::cluster::platform::stores::{Data, Store};
 use crate::cluster::{Cluster, Distance, HeldClaim, Of, Reach, StrategyKind, WorkloadRef};
 use crate::model::{
-    Amount, Body, Object, PersistentVolume, PersistentVolumeClaim, Spanned, Storage, Volume, WorkloadKind,
+    Amount, Body, Object, PersistentVolume, PersistentVolumeClaim, Service, Spanned, Storage, Volume, WorkloadKind,
     names_file_system, never_attaches,
 };
 use crate::source::Span;
@@ -252,6 +252,20 @@ impl Cluster<'_> {
     pub fn is_away_at_updates(&self, workload: WorkloadRef<'_>) -> bool {
         self.is_never_two(workload)
             || self.is_only_pod(workload) && self.rollouts_of(workload).any(|it| it.unavailable >= it.replicas)
+    }
+
+    /// Whether all that is behind a Service is one pod without probes and hooks: it is Ready from its start to its end.
+    pub fn leads_to_one_plain_pod(&self, service: Of<'_, Service>) -> bool {
+        let is_plain =
+            |workload| self.containers(workload).all(|it| it.probes().next().is_none() && !self.has_hook(it));
+        let mut behind = self.workloads_of_service(service);
+        behind.next().is_some_and(|it| self.is_only_pod(it) && is_plain(it)) && behind.next().is_none()
+    }
+
+    /// Whether the only pod of a workload has a port of its node, which the next one there has to wait for: the longer it
+    /// takes to stop, the longer nobody answers.
+    pub fn holds_up_successor(&self, workload: WorkloadRef<'_>) -> bool {
+        workload.is_replicated() && self.is_away_at_updates(workload) && self.host_port(workload).is_some()
     }
 
     fn is_only_pod(&self, workload: WorkloadRef<'_>) -> bool {

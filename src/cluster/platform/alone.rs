@@ -128,8 +128,10 @@ impl Cluster<'_> {
         let Some(PodTemplate { spec, .. }) = self.template_of(workload) else { return false };
         spec.containers.iter().chain(&spec.init_containers).any(|container| {
             let words = container.words().flatten().flat_map(str::split_whitespace);
-            let mut parts = words.chain([container.name()]).flat_map(|word| word.split(|it: char| !it.is_alphabetic()));
-            parts.any(|part| MIGRATIONS.contains(&part))
+            words.chain([container.name()]).any(|word| {
+                let has = |known: &[&str]| word.split(|it: char| !it.is_alphabetic()).any(|part| known.contains(&part));
+                has(MIGRATIONS) && !has(&["disable", "no", "skip", "wait"])
+            })
         })
     }
 

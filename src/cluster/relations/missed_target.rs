@@ -2,7 +2,7 @@
 
 use super::near_miss::resembles;
 use crate::cluster::{Cluster, Distance, Of, WorkloadRef};
-use crate::model::{Autoscaler, AutoscalerKind, Field, Object, TargetRef, group_of, is_custom, relevant};
+use crate::model::{Autoscaler, AutoscalerKind, Body, Field, Object, TargetRef, group_of, is_custom, relevant};
 
 /// Why an autoscaler scales nothing.
 pub enum MissedTarget<'c> {
@@ -101,7 +101,8 @@ impl Cluster<'_> {
     /// that is not read here makes them.
     fn serves_others(&self, name: &str, workload: WorkloadRef<'_>) -> bool {
         let named = self.lookup().named(name).iter().filter_map(|&id| self.object(id));
-        let mut services = named.filter(|it| it.kind.value == "Service" && it.name() == name);
+        let mut services = named
+            .filter(|it| matches!(&it.body, Body::Service(service) if service.selector.is_some()) && it.name() == name);
         services.any(|service| self.distance(service, workload.object) <= Distance::Folder)
             && self.services_of(workload).next().is_some()
             && self.services_of(workload).all(|own| own.object.name() != name)

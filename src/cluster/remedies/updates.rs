@@ -122,7 +122,12 @@ impl Cluster<'_> {
             let other = self
                 .other_users(workload)
                 .find(|other| other.is_long_running() && self.replicas_of(*other).lowest != Some(0));
-            return other.map_or_else(|| self.stop_first_advice(workload, ": one volume has one writer"), beside);
+            let why = if self.held_claims(workload).any(|held| held.by_pod) {
+                ": one volume has one writer"
+            } else {
+                ": one volume has one writer; in a cluster of one node, leave it if the program bears a second one"
+            };
+            return other.map_or_else(|| self.stop_first_advice(workload, why), beside);
         }
         // The API server refuses other access modes for a claim that exists.
         let shared = "copy the files to a new claim with ReadWriteMany, of a storage class for shared files";

@@ -55,7 +55,9 @@ impl Merge<'_> {
             let mut meant = objects.iter().filter(is_of_kind).filter(|object| object.name() == near);
             meant.any(|object| fits(object, patch)).then_some(near)
         };
-        let is_needed = MAKERS.contains(&kind) || KEEPERS.contains(&kind);
+        // With something else of its name, it is missing.
+        let is_missing =
+            || (MAKERS.contains(&kind) || KEEPERS.contains(&kind)) && objects.iter().any(|it| it.is_or_was(name));
         self.problems.push(match alike {
             Some(other) => {
                 let key = selector.unlike(other);
@@ -88,15 +90,14 @@ impl Merge<'_> {
                         }
                         None if all.iter().any(|item| is_for(item, near)) => {
                             let step = format!("remove the patch: `{near}` comes nearest, and has one of its own");
-                            help(Problem { kind: ProblemKind::LeftOver, ..problem }, step)
+                            let is_slip = strsim::osa_distance(name, near) <= 1;
+                            let kind = if is_slip || is_missing() { problem.kind } else { ProblemKind::LeftOver };
+                            help(Problem { kind, ..problem }, step)
                         }
                         None => help(problem, format!("did you mean `{near}`?")),
                     }
                 }
-                // With something else of its name, it is missing.
-                (None, None) if is_needed && objects.iter().any(|object| object.is_or_was(name)) => {
-                    help(problem, "add the object to `resources`, or remove the patch")
-                }
+                (None, None) if is_missing() => help(problem, "add the object to `resources`, or remove the patch"),
                 (None, None) => {
                     let problem = Problem { kind: ProblemKind::LeftOver, ..problem };
                     help(problem, "remove the patch, or add the object to `resources`")

@@ -231,6 +231,10 @@ pub(super) fn set_namespace<'s>(
     objects.retain(|_| is_new.next().unwrap_or(true));
 }
 
+/// To remove `namespace` instead would let overlays that share a base build the same objects, or fail alike.
+const ONE_NAMESPACE: &str = "keep one Namespace here, and move the others, with what is to be in them, to kustomizations beside \
+                             this one: this line gives all of them its name";
+
 /// What to say of two objects that a namespace makes one.
 fn made_one<'s>(
     first: &Object<'s>,
@@ -258,9 +262,8 @@ fn made_one<'s>(
     let are_both_meant = is_meant_for(first) && is_meant_for(object);
     let apart = "remove this line, and write `namespace` in the bases that have none: the two belong to different ones";
     let step = match other {
-        // Without the line, overlays that share the base would build the same objects.
         _ if object.kind() == "Namespace" && first.root.place.source == object.root.place.source => {
-            "keep one Namespace in the file, or one in each overlay: this line gives all of them its name".to_owned()
+            ONE_NAMESPACE.to_owned()
         }
         _ if object.is_cluster_wide() => apart.to_owned(),
         _ if object.is_generated() && (are_both_meant || is_generated_here && is_meant_for(object)) => format!(
@@ -287,7 +290,7 @@ fn second_namespace(spare: &Object<'_>, kept: &Object<'_>, namespace: &Node<'_>,
     let is_in_spare = |object: &Object<'_>| object.earlier().last().is_some_and(|name| *name.namespace == *spare);
     let namespaces = all.iter().filter(|object| object.kind() == "Namespace").count();
     let step = if namespaces > 2 {
-        format!("remove this line, and write `namespace` in the objects: it gives all {namespaces} Namespaces one name")
+        ONE_NAMESPACE.to_owned()
     } else if all.iter().any(is_in_spare) {
         format!(
             "put Namespace `{spare}`, and what is in it, into a kustomization of its own: this line moves all of it"

@@ -313,6 +313,10 @@ fn both_in_one(key: &str, values: [Node<'_>; 2]) -> Option<String> {
     let mut items: Vec<&str> = Vec::new();
     for item in first.split(',').chain(last.split(',')).map(str::trim).filter(|item| !item.is_empty()) {
         if !items.contains(&item) {
+            // Two values of one setting.
+            if items.iter().any(|known| known.split('=').next() == item.split('=').next()) {
+                return None;
+            }
             items.push(item);
         }
     }

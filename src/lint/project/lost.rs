@@ -1,6 +1,5 @@
 //! Values that are lost to a second key of their name, in files that are applied all the same.
 
-use crate::document::Document;
 use crate::finding::Severity;
 use crate::lint::worlds::Worlds;
 use crate::lint::worlds::paths::folder_of;
@@ -12,17 +11,7 @@ use crate::report::Diagnostic;
 const TWICE: &str = "duplicate-key";
 
 /// Keys that do not decide whether pods are reached, and how they come and go.
-const BESIDE: &[&str] = &[
-    "affinity",
-    "annotations",
-    "cpu",
-    "imagePullPolicy",
-    "limits",
-    "memory",
-    "requests",
-    "resources",
-    "securityContext",
-];
+const BESIDE: &[&str] = &["cpu", "imagePullPolicy", "limits", "memory", "requests", "resources", "securityContext"];
 
 /// Those with which a whole object is lost.
 const OF_OBJECTS: &[&str] = &["apiVersion", "kind", "metadata", "spec"];
@@ -34,16 +23,19 @@ pub(super) fn settle(diagnostics: &mut [Diagnostic], worlds: Option<&Worlds>, fi
     for diagnostic in diagnostics.iter_mut().filter(counts) {
         let place = diagnostic.finding.span;
         let Some(file) = files.get(place.source.0 as usize).copied().flatten() else { continue };
-        let Some(document) = Document::around(&file.source, place) else { continue };
-        let key = place.counted_from(document.base);
-        let key = document.text.get(key.start as usize..key.end as usize).unwrap_or("").trim_matches(['"', '\'']);
+        let view = file.source.view_at(place.start);
+        let key = place.counted_from(view.start);
+        let key = view.text.get(key.start as usize..key.end as usize).unwrap_or("").trim_matches(['"', '\'']);
         let is_built = |worlds: &Worlds| {
             worlds.fate(file.id).is_some()
                 || worlds.is_input(file.id)
                 || worlds.is_written_for_flux(folder_of(file.source.location()))
         };
         let has_a_say = locate::object_at(file, place).is_some_and(|object| {
-            matches!(object.body, Body::Workload(_) | Body::Service(_) | Body::Budget(_) | Body::Autoscaler(_))
+            matches!(
+                object.body,
+                Body::Workload(_) | Body::Service(_) | Body::Budget(_) | Body::Autoscaler(_) | Body::Route(_)
+            )
         });
         let is_decisive = OF_OBJECTS.contains(&key) || has_a_say && !BESIDE.contains(&key);
         if !is_decisive && !worlds.is_some_and(is_built) {

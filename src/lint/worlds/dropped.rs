@@ -43,7 +43,6 @@ fn drop_it(finding: &mut Finding, how: &str) {
 
 /// Parts of the names of fields without which no request is lost: what a pod may do, and what is kept of it afterwards.
 const BESIDE: &[&str] = &[
-    "annotations",
     "automount",
     "backofflimit",
     "capabilities",
@@ -63,6 +62,7 @@ fn is_beside(finding: &Finding) -> bool {
     let named = finding.message.split_once(DROPPED).and_then(|(what, _)| what.split_once(" has no field "));
     let meant = finding.help.as_deref().and_then(|help| help.strip_prefix("write `")?.split('`').next());
     named.is_some_and(|(mapping, fields)| {
-        mapping == "`securityContext`" || meant.is_some_and(is_one) || fields.split(',').all(is_one)
+        let has_slid_in = ["Probe", "lifecycle", "ports", "GracePeriod"].iter().any(|part| fields.contains(part));
+        mapping == "`securityContext`" && !has_slid_in || meant.is_some_and(is_one) || fields.split(',').all(is_one)
     })
 }
