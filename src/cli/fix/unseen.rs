@@ -114,7 +114,7 @@ fn changes_in(top: &Path, rendered: &BTreeSet<PathBuf>) -> Vec<Change> {
         let may_be_one = is_of_tasks(&name) || name.rsplit_once('.').is_some_and(has_ending);
         let Some(text) = may_be_one.then(|| read(&file)).flatten().filter(|text| !is_unit_test(text)) else { continue };
         let mut text = text.replace('\r', "").replace("\\\n", " ");
-        let is_terraform = name.ends_with(".tf");
+        let is_terraform = file.extension().is_some_and(|ending| ending == "tf");
         if is_terraform {
             // That block is Terraform's own.
             text = text.replace("lifecycle {", "");
@@ -185,7 +185,8 @@ fn has_unbuilt_patches(name: &str, text: &str) -> bool {
 
 /// The charts that keys name, on lines of their own or between braces.
 fn charts_in(text: &str) -> impl Iterator<Item = String> {
-    let lines = text.lines().filter(|line| !["abels: {", "selector: {"].iter().any(|key| line.contains(key)));
+    const OF_LABELS: &[&str] = &["labels: {", "matchLabels: {", "selector: {"];
+    let lines = text.lines().filter(|line| !OF_LABELS.iter().any(|key| line.contains(key)));
     lines.flat_map(|line| std::iter::once(line).chain(line.split(['{', ',']).skip(1))).filter_map(by_key)
 }
 

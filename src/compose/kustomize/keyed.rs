@@ -151,7 +151,7 @@ pub(super) fn merge<'s>(
         Fate::Merged => false,
     };
     let stays = |index: usize| made.iter().any(|slot| matches!(slot, Slot::Old(other) if *other == index));
-    let is_news = |item: &&Node<'s>| !old.iter().enumerate().any(|(index, own)| stays(index) && says_all_of(own, item));
+    let is_news = |item: &&Node<'s>| !old.iter().enumerate().any(|(index, own)| says_all_of(own, item) && stays(index));
     let lost: Vec<&Node<'s>> = patch.iter().zip(&fates).filter(is_lost).map(|(item, _)| item).filter(is_news).collect();
     if !lost.is_empty() {
         let gone = old.iter().enumerate().filter(|(index, _)| !stays(*index)).map(|(_, item)| item);

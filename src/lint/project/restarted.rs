@@ -16,7 +16,8 @@ pub(super) fn settle(diagnostics: &mut [Diagnostic], repositories: &Repositories
         let stopper =
             file.zip(object.as_ref()).and_then(|(file, it)| repositories.stopper_of(file.source.location(), &it.name));
         if let Some((help, stopper)) = finding.help.as_mut().zip(stopper) {
-            help.push_str(&format!("; if `{stopper}` scales it to 0, add a step there that scales it up again: without `replicas`, no apply does"));
+            let step = "add a step there that scales it up again: without `replicas`, no apply does";
+            help.push_str(&format!("; if `{stopper}` scales it to 0, {step}"));
         }
     }
 }
