@@ -35,6 +35,8 @@ pub struct File {
     pub(super) origins: Vec<(Span, Origin)>,
     /// Whether a program writes it anew, as it says itself.
     pub(super) is_generated: bool,
+    /// Whether it has the GPUs of its cluster cut into slices, of which each pod gets one.
+    pub(super) slices_gpus: bool,
     /// The charts that Flux or k3s is to release: the kind of the order, the namespace and the name.
     pub(super) releases: Vec<(&'static str, String, String)>,
     /// The oldest Kubernetes that a chart says it is for.
@@ -115,6 +117,7 @@ fn read_text(id: SourceId, source: Source, text: &str, join: Join<'_>) -> (File,
     if helm::is_recipe(file.source.location()) {
         (file.oldest, file.is_deprecated) = (helm::oldest_kubernetes(text), helm::is_deprecated(text));
     }
+    file.slices_gpus = classify::slices_gpus(text);
     file.note_outdated(text);
     file.trouble = file.trouble.map(|(offset, reason)| (line_of(text, offset), reason));
     file.objects.shrink_to_fit();
@@ -175,6 +178,7 @@ impl File {
             ignores: Vec::new(),
             origins: Vec::new(),
             is_generated: false,
+            slices_gpus: false,
             releases: Vec::new(),
             oldest: None,
             is_deprecated: false,

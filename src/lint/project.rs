@@ -15,6 +15,7 @@ pub(super) mod reach;
 mod restarted;
 mod scripted;
 pub(super) mod silence;
+mod sliced;
 mod unbuilt;
 pub(super) mod weigh;
 
@@ -272,6 +273,7 @@ impl<'f> Project<'f> {
         });
         diagnostics.extend(self.finish_built(built));
         intent::settle(&mut diagnostics, |id| self.file(id));
+        sliced::settle(&mut diagnostics, &self.files);
         copies::settle(&mut diagnostics, &self.files);
         frozen::settle(&mut diagnostics, &self.files);
         if let Some((repositories, _)) = &self.repositories {

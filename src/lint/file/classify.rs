@@ -66,6 +66,14 @@ pub(super) fn template_of(document: &str) -> Option<(&str, Option<&str>)> {
     Some((kind, of_metadata(document, "name:")))
 }
 
+/// Whether a text has settings by which pods share a GPU, in a ConfigMap or in the values of a chart.
+/// Source: NVIDIA/k8s-device-plugin `README.md`, "Shared Access to GPUs".
+pub(super) fn slices_gpus(text: &str) -> bool {
+    static KEY: LazyLock<Finder<'_>> = LazyLock::new(|| Finder::new(" timeSlicing:"));
+    let is_key = |at: usize| text.get(..at).is_some_and(|before| before.trim_end_matches(' ').ends_with('\n'));
+    KEY.find_iter(text.as_bytes()).any(is_key)
+}
+
 /// What a document's metadata says behind a key, if it is written as most are.
 pub(super) fn of_metadata<'d>(document: &'d str, key: &str) -> Option<&'d str> {
     static METADATA: LazyLock<Finder<'_>> = LazyLock::new(|| Finder::new("\nmetadata:"));
@@ -76,8 +84,15 @@ pub(super) fn of_metadata<'d>(document: &'d str, key: &str) -> Option<&'d str> {
     own.find_map(|line| plain_value(line.strip_prefix("  ")?, key))
 }
 
+/// The same for its `spec`, however far that is indented.
+pub(super) fn of_spec<'d>(document: &'d str, key: &str) -> Option<&'d str> {
+    let mut lines = document.split_once("\nspec:")?.1.lines().skip(1).filter(|line| !line.trim().is_empty()).peekable();
+    let column = crate::yaml::indentation(lines.peek()?);
+    lines.find_map(|line| plain_value(line.get(column..)?, key))
+}
+
 /// What is behind a key at the beginning of a line, if no template expression is in it.
-pub(super) fn plain_value<'l>(line: &'l str, key: &str) -> Option<&'l str> {
+fn plain_value<'l>(line: &'l str, key: &str) -> Option<&'l str> {
     let value = line.strip_prefix(key)?;
     let value = value.split_once(" #").map_or(value, |(value, _)| value).trim();
     // An anchor stands before the value.

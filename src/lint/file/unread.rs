@@ -26,9 +26,7 @@ impl File {
         if let Some(kind) = by_k3s.or((kind == "HelmRelease").then_some("HelmRelease"))
             && let Some(name) = classify::of_metadata(document, "name:")
         {
-            let target = by_k3s.and_then(|_| {
-                document.lines().find_map(|it| classify::plain_value(it.trim_start(), "targetNamespace:"))
-            });
+            let target = by_k3s.and_then(|_| classify::of_spec(document, "targetNamespace:"));
             let namespace = target.or_else(|| classify::of_metadata(document, "namespace:")).unwrap_or("");
             self.releases.push((kind, namespace.to_owned(), name.to_owned()));
         }
