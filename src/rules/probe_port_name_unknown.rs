@@ -46,6 +46,12 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
             if unknown.user == PortUser::Liveness && mistake.is_none() {
                 finding = finding.severity(Severity::Warning);
             }
+            // With a port that it finds, the probe might end a run that works today.
+            let is_probe = matches!(unknown.user, PortUser::Liveness | PortUser::Readiness | PortUser::Startup);
+            if is_probe && mistake.is_none() && cluster.works_unready(container) {
+                finding = finding.severity(Severity::Info).help("remove the probe: nobody waits for a Job to be Ready");
+                finding.repair = None;
+            }
             out.push(finding.about(container.subject()));
         }
     }

@@ -18,6 +18,15 @@ const GRPC: i64 = 50051;
 pub(in crate::cluster) type ProbedPrograms = HashMap<(Vec<String>, i64), Vec<(u32, String)>>;
 
 impl Cluster<'_> {
+    /// Whether a container does its work without ever being Ready: it is a Job's own, has no port, and no Service leads to it.
+    pub fn works_unready(&self, container: ContainerRef<'_>) -> bool {
+        let workload = container.workload;
+        workload.is_job()
+            && !container.native
+            && container.ports.is_empty()
+            && self.services_of(workload).next().is_none()
+    }
+
     /// How to find out whether a container answers a Service's requests, in one step.
     pub fn readiness_advice(&self, container: ContainerRef<'_>, service: Of<'_, Service>) -> String {
         let targets =
