@@ -10,7 +10,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         // An agent of its node's network hands over to the next one, which cannot start before it is gone.
         let is_agent = cluster.is_node_agent(workload) || cluster.is_network_plugin(workload);
         let meant = written == 0 && is_agent && cluster.exposure_of(workload).is_none();
-        if meant || cluster.only_waits(workload) || written == 0 && cluster.holds_up_successor(workload) {
+        if meant || cluster.only_waits(workload) {
             continue;
         }
         let harm = if written == 0 {

@@ -15,7 +15,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         // 0 and less are a defect of their own.
         let short = grace.seconds < least && grace.written.is_none_or(|written| written > 0);
         let lacks = cluster.lacks_wait_shutdown(container);
-        let closes = cluster.closes_at_once(container) && !cluster.holds_up_successor(container.workload);
+        let closes = cluster.closes_at_once(container);
         if !short && !lacks && !closes {
             continue;
         }

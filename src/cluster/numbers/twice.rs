@@ -262,12 +262,6 @@ impl Cluster<'_> {
         behind.next().is_some_and(|it| self.is_only_pod(it) && is_plain(it)) && behind.next().is_none()
     }
 
-    /// Whether the only pod of a workload has a port of its node, which the next one there has to wait for: the longer it
-    /// takes to stop, the longer nobody answers.
-    pub fn holds_up_successor(&self, workload: WorkloadRef<'_>) -> bool {
-        workload.is_replicated() && self.is_away_at_updates(workload) && self.host_port(workload).is_some()
-    }
-
     fn is_only_pod(&self, workload: WorkloadRef<'_>) -> bool {
         let one = self.replicas_of(workload).lowest == Some(1);
         one && !self.runs_several(workload) && !self.has_running_peer(workload)

@@ -98,6 +98,14 @@ impl Cluster<'_> {
             && workloads.all(|workload| self.containers(workload).any(|container| self.has_image_to_fill_in(container)))
     }
 
+    /// Whether a finding is about the ingress controller of a cluster on somebody's own machine.
+    /// Source: ingress-nginx `deploy/static/provider/kind/deploy.yaml`.
+    pub fn is_about_local_ingress(&self, finding: &Finding) -> bool {
+        let workload = finding.subject.object().and_then(|id| self.workload(id));
+        let mut words = workload.into_iter().flat_map(|it| self.containers(it)).flat_map(|it| it.container.words());
+        words.any(|word| word == Some("--publish-status-address=localhost"))
+    }
+
     /// Whether a finding is about a budget in a cluster on the machine of whoever applies it: the images of its pods are in no
     /// registry that others reach, or some of its namespace, in its folder, come from `localhost`.
     pub fn is_about_local_budget(&self, finding: &Finding) -> bool {

@@ -35,7 +35,8 @@ fn grade(cluster: &Cluster, rule: &Rule, finding: &mut Finding, elsewhere: Elsew
     let is_of_lesson =
         is_of_operation && purpose == Purpose::Lesson || COSTS_DATA == rule.id && purpose == Purpose::Trial;
     let is_of_draft = is_of_operation && !LOSING.contains(&rule.id) && cluster.is_about_draft(finding);
-    let is_local = rule.id == BLOCKS_DRAINS && cluster.is_about_local_budget(finding);
+    let is_local = rule.id == BLOCKS_DRAINS && cluster.is_about_local_budget(finding)
+        || rule.group != Group::Input && cluster.is_about_local_ingress(finding);
     let sign = sign(cluster, rule, finding);
     let is_missed = || if rule.id == SEVERAL { sign.is_some() } else { cluster.is_missed(finding) };
     let is_told = || sign.is_none() && told(cluster, finding, elsewhere).is_some();
