@@ -15,19 +15,33 @@ pub(crate) fn nearest_object<'a>(name: &str, candidates: impl Iterator<Item = &'
     nearest(name, candidates.filter(|other| may_be_meant(name, other)))
 }
 
-/// Whether two names differ by a slip, by a word more, by a word that is cut short, or by words for what an object is.
+/// Whether two names differ by a slip, by a word more, or by words for what an object is, be they cut short.
 fn may_be_meant(one: &str, other: &str) -> bool {
-    const OF_KINDS: &[&str] =
-        &["api", "app", "cm", "config", "configmap", "deployment", "secret", "secrets", "server", "service", "svc"];
+    const OF_KINDS: &[&str] = &[
+        "api",
+        "app",
+        "cm",
+        "config",
+        "configmap",
+        "deploy",
+        "deployment",
+        "secret",
+        "secrets",
+        "server",
+        "service",
+        "svc",
+    ];
     let own = |name: &str, beside: &str, more: &[&str]| -> String {
         let is_own = |word: &&str| !beside.split(['-', '_', '.']).any(|it| it == *word) && !more.contains(word);
         name.split(['-', '_', '.']).filter(is_own).collect::<String>().to_lowercase()
     };
     let are_alike = |one: &str, other: &str| strsim::osa_distance(one, other) * 3 <= one.len().max(other.len());
+    let is_shorter =
+        |short: &str, long: &str| short.is_empty() || OF_KINDS.contains(&long) && is_short_for(short, long);
     let (ours, theirs) = (own(one, other, &[]), own(other, one, &[]));
     strsim::osa_distance(one, other) <= 1
-        || is_short_for(&ours, &theirs)
-        || is_short_for(&theirs, &ours)
+        || is_shorter(&ours, &theirs)
+        || is_shorter(&theirs, &ours)
         || are_alike(&ours, &theirs)
         || are_alike(&own(one, other, OF_KINDS), &own(other, one, OF_KINDS))
 }
@@ -60,7 +74,7 @@ mod tests {
         assert!(may_be_meant("shop-svc", "shop-service") && may_be_meant("shopapi", "shop-api"));
         assert!(may_be_meant("shop-srv", "shop-server") && may_be_meant("shop-server", "shop-service"));
         assert!(!may_be_meant("argocd-cm", "argocd-redis-ha-configmap"));
-        assert!(!may_be_meant("shop-loki-config", "shop-proxy-config"));
+        assert!(!may_be_meant("shop-loki-config", "shop-proxy-config") && !may_be_meant("shop-db", "shop-dashboard"));
     }
 
     #[test]

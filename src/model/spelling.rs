@@ -85,6 +85,11 @@ pub(super) fn advice(key: &str, mapping: &'static Mapping, above: Option<(&'stat
     if let Some((_, why)) = mapping.of_others.iter().find(|(name, _)| *name == key) {
         return Some(if key == "volumeClaimTemplates" { Advice::Replace(CLAIMS) } else { Advice::Remove(why) });
     }
+    if says_the_same(key, "nodeAntiAffinity") && mapping.knows("nodeAffinity") {
+        return Some(Advice::Replace(
+            "there is none: say it in `nodeAffinity`, with `operator: NotIn` or `DoesNotExist`",
+        ));
+    }
     let places = mapping.elsewhere.iter().copied().chain(above);
     for (other, place) in places {
         match other.legal.iter().find(|legal| says_the_same(key, legal)) {

@@ -575,7 +575,7 @@ fn no_fix_writes_where_a_template_prints_with_other_values() {
     assert_eq!(diff(chart.path(), "missing-prestop-delay"), "");
     write("templates/web.yaml", &web_with("{{- include \"web.more\" . | nindent 8 }}\nresources: {}"));
     for (key, is_fixed) in [("securityContext", true), ("lifecycle", false)] {
-        let more = format!("{{{{- define \"web.more\" }}}}\n{}\n{{{{- end }}}}\n", hidden.replace("KEY", key));
+        let more = format!("{{{{- define \"web.more\" }}}}\n{}\n{{{{- end }}}}\n# More.\n", hidden.replace("KEY", key));
         write("templates/_helpers.tpl", &more);
         assert_eq!(diff(chart.path(), "missing-prestop-delay").contains("+        lifecycle:"), is_fixed, "{key}");
     }

@@ -139,9 +139,11 @@ fn changes_in(top: &Path, rendered: &BTreeSet<PathBuf>) -> Vec<Change> {
 /// Whether a block of Terraform's reads a file with one of some names, or with one that only a variable tells.
 fn reads_one_of(block: &str, names: &BTreeSet<String>) -> bool {
     block.split("file(").skip(1).any(|call| {
-        let path = call.split([')', ',']).next().unwrap_or(call).trim();
-        let name = path.trim_matches('"').rsplit('/').next().unwrap_or(path);
-        names.contains(name) || name.contains('$') || !path.starts_with('"')
+        let Some(path) = call.trim_start().strip_prefix('"').and_then(|rest| rest.split('"').next()) else {
+            return true;
+        };
+        let name = path.rsplit('/').next().unwrap_or(path);
+        names.contains(name) || name.contains('$')
     })
 }
 

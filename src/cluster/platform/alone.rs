@@ -130,7 +130,7 @@ impl Cluster<'_> {
             let words = container.words().flatten().flat_map(str::split_whitespace);
             words.chain([container.name()]).any(|word| {
                 let has = |known: &[&str]| word.split(|it: char| !it.is_alphabetic()).any(|part| known.contains(&part));
-                has(MIGRATIONS) && !has(&["disable", "no", "skip", "wait"])
+                has(MIGRATIONS) && (has(&["and", "then"]) || !has(&["disable", "no", "skip", "wait"]))
             })
         })
     }

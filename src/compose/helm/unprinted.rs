@@ -42,8 +42,12 @@ fn included_by(text: &str, all: &[(&str, Vec<Piece>)]) -> Vec<String> {
     while let Some(text) = texts.pop() {
         for (_, body) in unused.extract_if(.., |(name, _)| text.contains(*name)) {
             let printed = without_actions(body);
-            let lines = printed.lines().filter(|line| !line.trim().is_empty());
-            let column = lines.clone().map(|line| indent(line, 0)).min().unwrap_or(0);
+            let lines = printed.lines().filter(|line| !line.trim().is_empty() && !line.trim_start().starts_with('#'));
+            // What is in an item, such as another container, is no field of this mapping.
+            if lines.clone().next().is_some_and(|first| first.trim_start().starts_with("- ")) {
+                continue;
+            }
+            let column = lines.clone().next().map_or(0, |first| indent(first, 0));
             keys.extend(lines.filter_map(|line| Some(line.get(column..)?.split_once(':')?.0.to_owned())));
             texts.push(body);
         }
@@ -51,13 +55,16 @@ fn included_by(text: &str, all: &[(&str, Vec<Piece>)]) -> Vec<String> {
     keys
 }
 
-/// The definitions of some templates: the name of each, in its quotes, and its text up to the next one.
+/// The definitions of some templates: the name of each, in its quotes, and its text.
 fn definitions<'t>(all: &'t [(&str, Vec<Piece>)]) -> impl Iterator<Item = (&'t str, &'t str)> {
     all.iter().flat_map(|(text, pieces)| {
-        let starts = pieces.iter().filter(|piece| piece.kind == Kind::Define);
-        let ends = starts.clone().skip(1).map(|next| next.place.start).chain([text.len()]);
-        starts.zip(ends).filter_map(|(start, end)| {
-            Some((text.get(start.text.clone())?.split_once(' ')?.1.trim(), text.get(start.place.end..end)?))
+        pieces.iter().enumerate().filter(|(_, piece)| piece.kind == Kind::Define).filter_map(|(at, start)| {
+            let mut open = 0_usize;
+            let end = pieces.iter().skip(at).find(|piece| {
+                open = open + usize::from(piece.kind.opens()) - usize::from(piece.kind == Kind::End);
+                open == 0
+            })?;
+            Some((text.get(start.text.clone())?.split_once(' ')?.1.trim(), text.get(start.place.end..end.place.start)?))
         })
     })
 }

@@ -16,7 +16,7 @@ pub(super) fn settle(diagnostics: &mut [Diagnostic], repositories: &Repositories
         let stopper =
             file.zip(object.as_ref()).and_then(|(file, it)| repositories.stopper_of(file.source.location(), &it.name));
         if let Some((help, stopper)) = finding.help.as_mut().zip(stopper) {
-            let step = "add a step there that scales it up again: without `replicas`, no apply does";
+            let step = "scale it up again where it is to come back: without `replicas`, no apply does";
             help.push_str(&format!("; if `{stopper}` scales it to 0, {step}"));
         }
     }

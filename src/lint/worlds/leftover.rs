@@ -118,12 +118,12 @@ impl<'w> Told<'w> {
     /// The same of one that nothing may name, that is no variant of what is built, and that has no orders: people apply
     /// those.
     pub(super) fn is_switched_off(&self, folder: &str, calls: Calls<'_>) -> bool {
+        let is_shared =
+            |part: &str| self.parts().contains(part) && self.recipes.get(part).is_some_and(|it| !it.is_component);
         self.is_left_out_above(folder)
             && !self.is_applied(folder)
             && !begins_a_cluster(folder)
-            && roots::parts(self.recipes, folder)
-                .iter()
-                .all(|it| !self.parts().contains(it) && !self.orders.contains(it))
+            && roots::parts(self.recipes, folder).iter().all(|it| !is_shared(it) && !self.orders.contains(it))
             && !Called::new(&calls(folder), self.recipes).may_name(folder)
     }
 
