@@ -9,7 +9,12 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         let place = if process.entry.shell.is_some() { process.place } else { process.head };
         // A `command` would take the place of the image's entrypoint, which may have work of its own to do first.
         let field = if container.command.is_none() && container.args.is_some() { "args" } else { "command" };
-        let unless = if manager == "yarn" { "; Yarn 4 passes the signal on, but not through a `yarnPath`" } else { "" };
+        let may_pass = cluster.may_pass_signal_on(container, manager);
+        let unless = match manager {
+            "yarn" => "; Yarn 4 passes the signal on, but not through a `yarnPath`",
+            _ if may_pass => "; on Alpine, npm 10.8 and later pass the signal on to a script that is a single command",
+            _ => "",
+        };
         let mut finding = Finding::at(
             place,
             format!(
@@ -25,6 +30,6 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         .help(format!("start the program itself, by the command behind the script's name in `package.json`, such as `{field}: [node, server.js]`{unless}"))
         .about(container.subject());
         finding.timeline = cluster.timeline(container);
-        out.push(if container.only_has_metrics() { finding.severity(Severity::Info) } else { finding });
+        out.push(if may_pass || container.only_has_metrics() { finding.severity(Severity::Info) } else { finding });
     }
 }

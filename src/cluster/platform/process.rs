@@ -314,12 +314,7 @@ impl Cluster<'_> {
         // Behind an init the shell is told, and ends without its program, and the container with it.
         let tells_all = |variable: &EnvVar| variable.name == "TINI_KILL_PROCESS_GROUP";
         let has_init = entry.init.is_some() && !process.container.env.iter().any(tells_all);
-        let image = process.container.image().map(Image::parse);
-        let busybox = image.is_some_and(|image| {
-            ["alpine", "busybox"]
-                .iter()
-                .any(|name| image.name == *name || image.tag.is_some_and(|tag| tag.contains(name)))
-        });
+        let busybox = process.container.image().is_some_and(has_busybox);
         match if has_init { entry.child } else { entry.pid1 } {
             Pid1::Shell if process.does_chores() && !serves => (!has_init).then_some(Blocked::BetweenChores),
             Pid1::Shell if entry.frame == Frame::Loop && !serves => Some(Blocked::BetweenRuns),
@@ -342,6 +337,15 @@ impl Cluster<'_> {
             process.entry.handles_signals || process.entry.pid1 == Pid1::Init || self.hook_may_stop(process.container);
         let is_behind_init = || process.starter.is_none() && self.may_start_by_dumb_init(process.container);
         (!told && !is_chore(name, rest) && !is_behind_init()).then_some(name)
+    }
+
+    /// Whether a package manager may reach its program all the same: npm signals the shell of the script, and busybox's has
+    /// given way to a single command.
+    /// Source: tried with npm 10.8.2 and 11.19.1, and busybox 1.35.
+    pub fn may_pass_signal_on(&self, container: ContainerRef<'_>, manager: &str) -> bool {
+        ["npm", "npx"].contains(&manager)
+            && (container.image().is_some_and(has_busybox)
+                || self.own_recipe(container).is_some_and(|(_, recipe)| has_busybox(&recipe.base)))
     }
 
     /// Whether a container goes on until it is killed, as process 1 never hears of SIGTERM: a shell in front of the program,
@@ -461,4 +465,10 @@ fn has_no_handler(command: &[String]) -> bool {
     let [program, flag, module, ..] = command else { return false };
     let name = program.rsplit('/').next().unwrap_or(program);
     name.starts_with("python") && flag == "-m" && module == "http.server"
+}
+
+/// Whether the `sh` of an image is busybox's.
+fn has_busybox(image: &str) -> bool {
+    let image = Image::parse(image);
+    ["alpine", "busybox"].iter().any(|name| image.name == *name || image.tag.is_some_and(|tag| tag.contains(name)))
 }
