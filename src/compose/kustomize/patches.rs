@@ -209,7 +209,10 @@ fn meant_by(objects: &[Object<'_>], patch: &Node<'_>, is_open: bool) -> Result<u
         (None, _) => {
             let problem = refused(place, format!("{FINDS_NO} {kind} `{name}`"));
             let alike = objects.iter().filter(|object| object.kind() == kind && object.is_or_was(name));
-            let known = || objects.iter().filter(|object| object.kind() == kind).map(Object::name);
+            let is_there = |object: &&Object<'_>| {
+                said(&["metadata", "namespace"]).is_empty() || object.is_known_as(kind, namespace, object.name())
+            };
+            let known = || objects.iter().filter(|object| object.kind() == kind).filter(is_there).map(Object::name);
             Err(Some(match alike.clone().next() {
                 Some(other) if other.api_version() != version => {
                     let problem =
