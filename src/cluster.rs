@@ -162,6 +162,8 @@ pub struct Cluster<'o> {
     images_to_fill_in: BTreeSet<String>,
     /// The project's Gateways that are load balancers of Google's.
     google_gateways: GoogleGateways,
+    /// The file by which the project's GPUs are cut into slices.
+    gpu_slicer: Option<String>,
     /// What the project's PriorityClasses say.
     priorities: Priorities,
     /// Whether Flux applies the project's manifests.
@@ -309,6 +311,7 @@ impl<'o> Cluster<'o> {
             care: Care::default(),
             images_to_fill_in: BTreeSet::new(),
             google_gateways: GoogleGateways::default(),
+            gpu_slicer: None,
             priorities: Priorities::default(),
             is_for_flux: false,
             is_chart: false,
@@ -373,6 +376,11 @@ impl<'o> Cluster<'o> {
         self.left_scales = workloads.filter(is_left).collect();
     }
 
+    /// Says which file, if any, has the GPUs cut into slices.
+    pub(crate) fn slice_gpus(&mut self, slicer: Option<String>) {
+        self.gpu_slicer = slicer;
+    }
+
     /// Learns from all that is written in a project, and from the names of what Helm installs, what its owner asks for.
     pub(crate) fn know_owner<'p>(
         &mut self,
@@ -418,6 +426,7 @@ impl<'o> Cluster<'o> {
         self.care = Care::of(self.objects()).within(project.care);
         self.images_to_fill_in.clone_from(&project.images_to_fill_in);
         self.google_gateways = project.google_gateways.clone();
+        self.gpu_slicer.clone_from(&project.gpu_slicer);
         self.priorities = Priorities::of(self.objects()).within(&project.priorities);
         self.is_for_flux = project.is_for_flux;
         self.syncs.clone_from(&project.syncs);

@@ -53,7 +53,7 @@ pub use service::{
     Route, Service, ServiceMonitor, ServicePort, StorageClass,
 };
 pub(crate) use service::{names_file_system, never_attaches};
-pub(crate) use spelling::typing_mistakes;
+pub(crate) use spelling::{LASTING, typing_mistakes};
 pub use webhook::{Webhook, WebhookRule};
 pub use workload::{BlueGreen, Canary, Misplaced, Rolling, Strategy, Workload, WorkloadKind};
 

@@ -186,8 +186,8 @@ pub(super) fn stoppers_in(folder: &Path) -> Named {
         let mut words = before.rsplit('\n').next().unwrap_or("").split([' ', '/']);
         let stops = rest.trim_start_matches(['=', ' ', '"', '\'']).starts_with('0')
             && !words.any(|it| it == "rs" || it == "replicaset");
-        let text = text.replace('\r', "").replace("\\\n", " ");
-        stops.then(|| (file, text.lines().filter(|line| line.contains("--replicas")).collect::<Vec<_>>().join(" ")))
+        let text = stops.then(|| text.replace('\r', "").replace("\\\n", " "))?;
+        Some((file, text.lines().filter(|line| line.contains("--replicas")).collect::<Vec<_>>().join(" ")))
     };
     texts(folder).filter_map(stopper).collect()
 }

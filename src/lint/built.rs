@@ -5,6 +5,7 @@ pub(super) mod evidence;
 mod fitting;
 mod help;
 mod merge;
+mod shared;
 mod variants;
 
 use std::cmp::Reverse;
@@ -29,6 +30,7 @@ use crate::rules::RULES;
 use crate::source::{SourceId, Span};
 use carry::Carrier;
 use evidence::Evidence;
+use shared::Shared;
 use variants::agreed;
 
 /// A finding in something built, at its place in the files.
@@ -194,14 +196,17 @@ impl Project<'_> {
                 unknown.for_each(|(_, finding)| dropped::by_helm(finding));
             }
             let blames_patches = RULES.iter().any(|rule| rule.id == "patch-without-effect" && config.selects(rule));
+            // Fixes of a chart are proven by rendering it again.
+            let repaired = if first.rendering.is_chart { &[][..] } else { &found };
+            let shared: Vec<Shared> = carriers.iter().map(|carrier| Shared::new(carrier, repaired)).collect();
             let places = found.iter().map(|(_, finding)| finding.span);
             let located = locate::locate(places, |_| Some(&first.file), self.fields);
             for (found, (_, path, _)) in found.into_iter().zip(located) {
                 let container = project.cluster.container_name(found.1.subject);
                 let reason = weigh::reason(&project.cluster, found.0, &found.1, &elsewhere);
-                let is_news = |carrier: &&Carrier<'_>| !(blames_patches && carrier.is_left_by_patch(&found));
-                let carried = carriers.iter().filter(is_news).map(|carrier| {
-                    let mut instance = carrier.carry(&found, container.clone(), &path);
+                let is_news = |(carrier, _): &(&Carrier<'_>, _)| !(blames_patches && carrier.is_left_by_patch(&found));
+                let carried = carriers.iter().zip(&shared).filter(is_news).map(|(carrier, shared)| {
+                    let mut instance = carrier.carry(&found, container.clone(), &path, shared);
                     if let Some(reliance) = &reason {
                         weigh::explain(found.0, &mut instance.found.1, reliance);
                     }

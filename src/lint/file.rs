@@ -16,7 +16,7 @@ use crate::compose::helm;
 use crate::join::{Join, by_parts, in_turn};
 use crate::model::{self, Body, Object, Problem, ProblemKind};
 use crate::policy::Version;
-use crate::report::{ObjectName, Origin, Reason};
+use crate::report::{ObjectName, Origin, Reason, Release};
 use crate::source::{STDIN, Source, SourceId, Span, to_u32};
 use crate::suppress::{self, Ignore};
 use crate::yaml::{self, Items, Look, Margin, Outline, Said, Value};
@@ -37,8 +37,8 @@ pub struct File {
     pub(super) is_generated: bool,
     /// Whether it has the GPUs of its cluster cut into slices, of which each pod gets one.
     pub(super) slices_gpus: bool,
-    /// The charts that Flux or k3s is to release: the kind of the order, the namespace and the name.
-    pub(super) releases: Vec<(&'static str, String, String)>,
+    /// The charts that Flux or k3s is to release.
+    pub(super) releases: Vec<Release>,
     /// The oldest Kubernetes that a chart says it is for.
     pub(super) oldest: Option<Version>,
     /// Whether a chart says that nobody looks after it any more.
@@ -226,7 +226,7 @@ impl File {
 
     /// What its objects and its releases are called, as far as that is known.
     pub(in crate::lint) fn names(&self) -> impl Iterator<Item = &str> {
-        let releases = self.releases.iter().map(|(.., name)| name.as_str());
+        let releases = self.releases.iter().map(|release| release.name.as_str());
         releases.chain(self.objects.iter().map(Object::name)).filter(|name| !name.is_empty())
     }
 

@@ -11,11 +11,11 @@ mod intent;
 mod live;
 mod lost;
 mod namesakes;
+mod printed;
 pub(super) mod reach;
 mod restarted;
 mod scripted;
 pub(super) mod silence;
-mod sliced;
 mod unbuilt;
 pub(super) mod weigh;
 
@@ -144,7 +144,8 @@ impl<'f> Project<'f> {
         let purposes = || worlds.map_or_else(|| Purposes::new(&sources), |worlds| worlds.purposes(&sources));
         let mut cluster = Cluster::new_knowing(&sources, objects, problems, &purposes, join);
         let all = by_id.iter().flatten();
-        let releases = all.clone().flat_map(|file| &file.releases).map(|(.., name)| name.as_str());
+        let releases = all.clone().flat_map(|file| &file.releases).map(|release| release.name.as_str());
+        cluster.slice_gpus(all.clone().find(|file| file.slices_gpus).map(|file| file.source.path.clone()));
         cluster.know_owner(all.flat_map(|file| &file.objects), releases, join);
         if let Some(worlds) = worlds.filter(|worlds| worlds.has_left_over()) {
             let folder = |id: SourceId| by_id.get(id.0 as usize)?.map(|file| folder_of(file.source.location()));
@@ -273,7 +274,6 @@ impl<'f> Project<'f> {
         });
         diagnostics.extend(self.finish_built(built));
         intent::settle(&mut diagnostics, |id| self.file(id));
-        sliced::settle(&mut diagnostics, &self.files);
         copies::settle(&mut diagnostics, &self.files);
         frozen::settle(&mut diagnostics, &self.files);
         if let Some((repositories, _)) = &self.repositories {
@@ -283,6 +283,7 @@ impl<'f> Project<'f> {
         if let Some(worlds) = self.worlds {
             let repositories = self.repositories.as_ref().map(|(repositories, _)| *repositories);
             forgotten::settle(&mut diagnostics, worlds, repositories, &self.files);
+            printed::settle(&mut diagnostics, worlds, &self.files);
         }
         ended::settle(&mut diagnostics, self.history, &self.files, &self.sources, self.worlds, &groups);
         lost::settle(&mut diagnostics, self.worlds, &self.files);

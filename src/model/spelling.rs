@@ -30,7 +30,8 @@ impl Advice {
     pub(super) fn repair(&self, key: &str, mapping: Span) -> Option<Repair> {
         match self {
             Self::Write(name) => {
-                let repair = Repair::safe(format!("write `{name}`")).risky_if(!says_the_same(key, name));
+                let is_risky = !says_the_same(key, name) || LASTING.contains(name) || NARROWING.contains(name);
+                let repair = Repair::safe(format!("write `{name}`")).risky_if(is_risky);
                 Some(repair.rename(mapping, &[key], *name))
             }
             Self::Remove(_) => Some(Repair::risky(format!("remove `{key}`")).remove(mapping, &[key])),
@@ -69,6 +70,47 @@ impl fmt::Display for Advice {
         }
     }
 }
+
+/// Fields that say which object it is, and where its data are, or that never change. What drops a field that it does not know
+/// has made the object without.
+pub(crate) const LASTING: &[&str] = &[
+    "accessModes",
+    "clusterIP",
+    "completions",
+    "loadBalancerClass",
+    "matchExpressions",
+    "namespace",
+    "podManagementPolicy",
+    "serviceName",
+    "storageClassName",
+    "subPath",
+    "subPathExpr",
+    "volumeClaimTemplates",
+    "volumeMode",
+    "volumeMounts",
+    "volumeName",
+];
+
+/// Fields with which a pod that runs without them may not start.
+const NARROWING: &[&str] = &[
+    "affinity",
+    "hostNetwork",
+    "hostPort",
+    "initContainers",
+    "nodeAffinity",
+    "nodeName",
+    "nodeSelector",
+    "podAffinity",
+    "podAntiAffinity",
+    "readOnly",
+    "readOnlyRootFilesystem",
+    "runAsGroup",
+    "runAsNonRoot",
+    "runAsUser",
+    "securityContext",
+    "serviceAccountName",
+    "topologySpreadConstraints",
+];
 
 /// Containers mount what they make.
 const CLAIMS: &str = "only a StatefulSet has it: write `kind: StatefulSet` and a `serviceName`, or name a \

@@ -9,6 +9,9 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         for obstacle in cluster.obstacles(workload) {
             let Need::Device(device) = obstacle.need else { continue };
             let name = &device.value;
+            let slicer = cluster.slicer_of(name);
+            let unless =
+                slicer.map(|it| format!("leave it where `{it}` slices the GPU, and its memory holds two pods; else "));
             let finding =
                 Finding::at(
                     workload.replicas.place().unwrap_or_else(|| workload.head()),
@@ -19,10 +22,10 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
                 )
                 .label("no old pod goes first")
                 .because(obstacle.place, "each pod takes it for itself")
-                .help(cluster.device_advice(workload, numbers.replicas))
+                .help(unless.unwrap_or_default() + &cluster.device_advice(workload, numbers.replicas))
                 .about(workload.subject());
-            let is_wanted =
-                obstacle.is_mostly_shared() || workload.doubles_on_purpose() || cluster.gets_new_nodes(workload);
+            let is_shared = slicer.is_some() || obstacle.is_mostly_shared();
+            let is_wanted = is_shared || workload.doubles_on_purpose() || cluster.gets_new_nodes(workload);
             out.push(if is_wanted { finding.severity(Severity::Info) } else { finding });
         }
     }

@@ -32,8 +32,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         finding = finding.help(cluster.recreate_advice(workload));
         out.push(match obstacle.filter(|obstacle| !matches!(obstacle.need, Need::Turn)) {
             Some(obstacle) => finding.because(obstacle.place, obstacle.why),
-            None if cluster.keeps_apart(workload).is_some() || cluster.may_need_turns(workload) => finding,
-            None if cluster.migrates(workload) => finding,
+            None if cluster.has_reason_for_turns(workload) => finding,
             None => finding.repair(in_steps(workload, kind)),
         });
     }

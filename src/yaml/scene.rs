@@ -123,6 +123,9 @@ impl Scene<'_> {
     fn plainly(self, problem: &Problem, at: usize) -> SyntaxError {
         let here = self.token(at);
         let new = |message: &str| SyntaxError::new(here, message);
+        if let Some(error) = matches!(problem, Problem::Indentation).then(|| self.key_in_list(at)).flatten() {
+            return error;
+        }
         match problem {
             Problem::Tab => self.tab(at),
             Problem::UnclosedQuote => {
@@ -223,6 +226,26 @@ impl Scene<'_> {
         let is_outvoted = is_alone && below.into_iter().any(|line| indentation(line) == due);
         let start = self.text.get(first..)?;
         is_outvoted.then(|| first + start.len() - start.trim_start().len())
+    }
+
+    /// A key that was written between another one and the items of its list, of which one is on a line.
+    fn key_in_list(self, at: usize) -> Option<SyntaxError> {
+        let line = self.line(at);
+        let item = self.text.get(line.clone()).filter(|line| line.trim_start().starts_with("- "))?;
+        let is_text = |line: &&str| !line.trim().is_empty() && !line.trim_start().starts_with('#');
+        let above = self.text.get(self.start..line.start)?.lines().rev().filter(is_text);
+        let mut above = above.skip_while(|line| indentation(line) > indentation(item));
+        let mut key = || {
+            let line = above.next().filter(|line| indentation(line) == indentation(item))?;
+            line.trim().strip_suffix(':').filter(|key| !key.starts_with('-'))
+        };
+        let (inner, outer) = (key()?, key()?);
+        let start = inner.as_ptr().addr() - self.text.as_ptr().addr();
+        let error = SyntaxError::new(
+            self.span(start..start + inner.len()),
+            format!("`{inner}` stands between `{outer}` and its items"),
+        );
+        Some(error.help(&format!("move it, with its own lines, above `{outer}`")))
     }
 
     /// The tab itself: the parser gives a place shortly before or behind it.

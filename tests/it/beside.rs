@@ -590,3 +590,96 @@ fn no_fix_gets_in_the_way_of_what_a_script_does_itself() {
     assert!(is_fixed("kubectl rollout resume deploy/chat\n"));
     assert!(!is_fixed("kubectl rollout resume deploy/tide\n"));
 }
+
+#[test]
+fn what_kustomize_printed_is_mended_where_it_comes_from() {
+    let web = deployment("          image: registry.tide.net/tide:1");
+    let mut files = vec![
+        ("base/kustomization.yaml", "resources: [web.yaml, service.yaml]\n"),
+        ("base/web.yaml", web.as_str()),
+        ("base/service.yaml", SERVICE),
+        ("prod/kustomization.yaml", "resources: [../base]\n"),
+    ];
+    let by_hand = format!("{web}---\n{SERVICE}");
+    let printed = by_hand.replace(
+        "name: tide\n          ports",
+        "image: registry.tide.net/tide:1\n          name: tide\n          ports",
+    );
+    let printed = printed.replace("}}\n          image: registry.tide.net/tide:1", "}}");
+    for (text, is_printed) in [(&printed, true), (&by_hand, false)] {
+        files.push(("all/install.yaml", text));
+        let finding = first_finding("missing-prestop-delay", &files);
+        assert_eq!((&finding["file"], &finding["severity"]), (&"all/install.yaml".into(), &"warning".into()));
+        assert_eq!(finding["fix"].is_null(), is_printed);
+        assert_eq!(finding["message"].as_str().unwrap().contains("change it in `prod`"), is_printed);
+        files.pop();
+    }
+}
+
+#[test]
+fn no_fix_changes_a_label_that_goes_into_all_selectors() {
+    let web = deployment("          image: registry.tide.net/tide:1.2.0");
+    for labels in [
+        "commonLabels: {app: tide, version: 1.2.0}",
+        "labels: [{includeSelectors: true, pairs: {app: tide, version: 1.2.0}}]",
+    ] {
+        let recipe = format!("resources: [web.yaml, service.yaml]\n{labels}\n");
+        let service = SERVICE.replace("selector: {app: tide}, ", "");
+        let files = [("kustomization.yaml", recipe.as_str()), ("web.yaml", &web), ("service.yaml", &service)];
+        let finding = first_finding("service-selects-version", &files);
+        assert!(finding["severity"] == "error" && finding["fix"].is_null(), "{finding}");
+    }
+}
+
+#[test]
+fn npm_passes_the_signal_on_where_the_image_is_built_upon_alpine() {
+    let web = deployment("          image: example/tide:3f2c1ab\n          command: [npm, start]");
+    for (base, severity) in [("node:24-alpine", "info"), ("node:24", "warning")] {
+        let recipe = format!("FROM {base}\nCOPY . .\n");
+        let files = [("k8s/web.yaml", web.as_str()), ("k8s/service.yaml", SERVICE), ("Dockerfile", &recipe)];
+        assert_eq!(first_finding("package-manager-as-pid1", &files)["severity"], severity, "{base}");
+    }
+}
+
+#[test]
+fn a_patch_for_several_is_changed_as_far_as_all_of_them_want_it() {
+    let web =
+        deployment("          image: registry.tide.net/tide:1\n          lifecycle: {preStop: {sleep: {seconds: 20}}}");
+    let patch = "{apiVersion: apps/v1, kind: Deployment, metadata: {name: any}, spec: {template: {spec: {terminationGracePeriodSeconds: 20}}}}\n";
+    let recipe = "resources: [web.yaml, service.yaml, other.yaml]\npatches: [{path: patch.yaml, target: {kind: Deployment|Job}}]\n";
+    let alike = web.replace("tide", "ebb");
+    let job = alike.replace("apps/v1", "batch/v1").replace("Deployment", "Job").replace("  replicas: 3\n", "");
+    let job = job.replace("      containers:", "      restartPolicy: Never\n      containers:");
+    let without_hook = job.replace("lifecycle: {preStop: {sleep: {seconds: 20}}}", "");
+    for (other, applicability) in [(&alike, Some("safe")), (&job, Some("unsafe")), (&without_hook, None)] {
+        let files = [
+            ("kustomization.yaml", recipe),
+            ("web.yaml", &web),
+            ("service.yaml", SERVICE),
+            ("other.yaml", other),
+            ("patch.yaml", patch),
+        ];
+        let diff = |more: &[&str]| {
+            run(&project(&files), &[&["--select", "prestop-exceeds-grace-period", "--diff"], more].concat()).1
+        };
+        let made = [diff(&[]), diff(&["--unsafe-fixes"])].map(|diff| diff.contains("+++ b/patch.yaml"));
+        assert_eq!(made, [applicability == Some("safe"), applicability.is_some()], "{other}");
+    }
+}
+
+#[test]
+fn no_field_gets_its_name_that_parts_what_runs_from_its_data() {
+    let order = "apiVersion: argoproj.io/v1alpha1\nkind: Application\nmetadata: {name: tide}\n\
+                 spec: {source: {repoURL: 'https://example.com/shop/shop', path: apps/tide}}\n";
+    let web = deployment(
+        "          image: registry.tide.net/tide:1\n          volumeMounts: [{name: data, mountPath: /data, subpath: tide}]",
+    );
+    let files = [
+        ("apps/tide/web.yaml", web.as_str()),
+        ("apps/tide/kustomization.yaml", "resources: [web.yaml]\n"),
+        ("clusters/eu/tide.yaml", order),
+    ];
+    assert_eq!(first_finding("misspelled-field", &files[..2])["fix"]["applicability"], "unsafe");
+    let dropped = first_finding("misspelled-field", &files);
+    assert!(dropped["fix"].is_null() && dropped["help"].as_str().unwrap().contains("its data"), "{dropped}");
+}

@@ -598,6 +598,9 @@ fn no_fix_breaks_values_that_another_program_gives() {
     let by_file = "resource \"helm_release\" \"b\" {\n  chart = \"./charts/web\"\n  \
                    values = [templatefile(\"${path.module}/eu.tftpl\", {})]\n  lifecycle {\n  }\n}\n";
     write("eu.tf", by_file);
+    write("us.tf", &by_file.replace("eu.tftpl", "us.json"));
+    write("us.json", "{}");
+    write("asia.tf", "resource \"helm_release\" \"c\" {\n  chart = \"./charts/web\"\n  values = [local.asia]\n}\n");
     let of_registry = release("  values: {KEY: {}}\n")
         .replace("chart: {spec: {chart: charts/web,", "chart:\n    spec:\n      chart: web\n#");
     for (file, text) in [
@@ -613,6 +616,8 @@ fn no_fix_breaks_values_that_another_program_gives() {
         ("charts/web/fleet.yaml", "helm: {values: {KEY: {}}}\n"),
         ("release.yaml", &of_registry),
         ("eu.tftpl", "KEY: {}\n"),
+        ("us.json", "{\"KEY\": {}}\n"),
+        ("locals.tf", "locals {\n  asia = yamlencode({ KEY = {} })\n}\n"),
         ("app.yaml", "source: {repoURL: shop.net/charts, chart: web, helm: {valuesObject: {KEY: {}}}}\n"),
     ] {
         write(file, &text.replace("KEY", "lifecycle"));

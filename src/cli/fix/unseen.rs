@@ -3,11 +3,14 @@
 //!
 //! To find them takes a walk through the whole repository, for which only `--fix` and `--diff` have the time.
 
+mod terraform;
+
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 
 use ignore::WalkBuilder;
 
+use self::terraform::Terraform;
 use crate::cli::beside::read;
 use crate::cli::called::is_of_tasks;
 use crate::cli::origins::CHART;
@@ -107,44 +110,26 @@ fn changes_in(top: &Path, rendered: &BTreeSet<PathBuf>) -> Vec<Change> {
     let walk = WalkBuilder::new(top).hidden(false).filter_entry(is_open).sort_by_file_name(Ord::cmp).build();
     let files = walk.flatten().filter(|entry| entry.file_type().is_some_and(|kind| kind.is_file()));
     let path = |file: &Path| slashes(file.strip_prefix(top).unwrap_or(file)).into_owned();
-    let (mut changes, mut telling, mut reading) = (Vec::new(), BTreeSet::new(), Vec::new());
+    let (mut changes, mut terraform) = (Vec::new(), Terraform::default());
     for file in files.map(ignore::DirEntry::into_path) {
         let name = name_of(&file);
         let has_ending = |(_, end)| ENDINGS.contains(&end) || OF_TEMPLATES.contains(&end);
         let may_be_one = is_of_tasks(&name) || name.rsplit_once('.').is_some_and(has_ending);
         let Some(text) = may_be_one.then(|| read(&file)).flatten().filter(|text| !is_unit_test(text)) else { continue };
-        let mut text = text.replace('\r', "").replace("\\\n", " ");
-        let is_terraform = file.extension().is_some_and(|ending| ending == "tf");
-        if is_terraform {
-            // That block is Terraform's own.
-            text = text.replace("lifecycle {", "");
-        } else if !rendered.contains(&file) && may_meet_a_fix(&text) {
-            telling.insert(name);
+        let text = text.replace('\r', "").replace("\\\n", " ");
+        let is_rendered = rendered.contains(&file);
+        if file.extension().is_some_and(|ending| ending == "tf") {
+            terraform.add(&file, &text);
+            continue;
         }
-        // Blocks of Terraform have to do with one another where they share values.
-        for part in text.split(if is_terraform && !text.contains("local.") { "\n}\n" } else { "\n---" }) {
-            let effects = effects(&file, part, rendered.contains(&file));
-            changes.extend(effects.into_iter().map(|effect| Change { file: path(&file), effect }));
-            if is_terraform && part.contains("file(") {
-                reading.push((path(&file), part.to_owned()));
-            }
+        if !is_rendered && may_meet_a_fix(&text) {
+            terraform.note_values(name);
         }
+        let effects = text.split("\n---").flat_map(|document| effects(&file, document, is_rendered));
+        changes.extend(effects.map(|effect| Change { file: path(&file), effect }));
     }
-    for (file, block) in reading.iter().filter(|(_, block)| reads_one_of(block, &telling)) {
-        changes.extend(charts_in(block).map(|chart| Change { file: file.clone(), effect: Effect::Values(chart) }));
-    }
+    changes.extend(terraform.effects().into_iter().map(|(file, effect)| Change { file: path(file), effect }));
     changes
-}
-
-/// Whether a block of Terraform's reads a file with one of some names, or with one that only a variable tells.
-fn reads_one_of(block: &str, names: &BTreeSet<String>) -> bool {
-    block.split("file(").skip(1).any(|call| {
-        let Some(path) = call.trim_start().strip_prefix('"').and_then(|rest| rest.split('"').next()) else {
-            return true;
-        };
-        let name = path.rsplit('/').next().unwrap_or(path);
-        names.contains(name) || name.contains('$')
-    })
 }
 
 /// Whether a text is a test for helm-unittest: its values reach no cluster.

@@ -141,6 +141,12 @@ impl Cluster<'_> {
         self.obstacles(workload).iter().any(|obstacle| !matches!(obstacle.need, Need::Turn))
     }
 
+    /// Whether an owner who has old pods stop first may have a reason for it: that, pods that have to be apart, or a new
+    /// version that changes the database under the old one.
+    pub fn has_reason_for_turns(&self, workload: WorkloadRef<'_>) -> bool {
+        self.may_need_turns(workload) || self.keeps_apart(workload).is_some() || self.migrates(workload)
+    }
+
     /// All that speaks against two pods of a workload at once, what is certain first.
     pub fn obstacles<'c>(&'c self, workload: WorkloadRef<'c>) -> Vec<Obstacle<'c>> {
         let store = self.store_of(workload);
@@ -161,7 +167,10 @@ impl Cluster<'_> {
             Obstacle { need: Need::HostPort(port), place: port.place(), why }
         }));
         obstacles.extend(self.device_of(workload).map(|device| {
-            let why = format!("a `{}` belongs to one pod", device.value);
+            let why = match self.slicer_of(&device.value) {
+                Some(_) => format!("the slices of a `{}` share its memory", device.value),
+                None => format!("a `{}` belongs to one pod", device.value),
+            };
             Obstacle { need: Need::Device(device), place: device.place(), why }
         }));
         let election = self.election_of(workload);
@@ -238,7 +247,12 @@ impl Cluster<'_> {
             !matches!(obstacle.need, Need::Volume | Need::Mode | Need::Lead | Need::State | Need::Other)
         };
         let apart = || self.stops_first(workload).is_some() || self.obstacles(workload).iter().any(alone);
-        workload.is_replicated() && only() && (self.stops_after_switch(workload) || apart())
+        // However many pods there are to be, one server has the folder.
+        let has_folder = || {
+            self.replicas_of(workload).lowest.is_none()
+                && self.obstacles(workload).iter().any(|obstacle| matches!(obstacle.need, Need::Folder(_)))
+        };
+        workload.is_replicated() && (only() && (self.stops_after_switch(workload) || apart()) || has_folder())
     }
 
     /// Whether a workload has one pod, which ends before the next one starts, and nothing else answers beside it.
@@ -279,6 +293,11 @@ impl Cluster<'_> {
             _ => None,
         };
         workload.recreated_by_spinnaker().or_else(by_strategy)
+    }
+
+    /// The file by which several pods get a slice of a device each, as far as its memory holds them.
+    pub fn slicer_of(&self, device: &str) -> Option<&str> {
+        self.gpu_slicer.as_deref().filter(|_| device == "nvidia.com/gpu")
     }
 
     /// A device that each pod of a workload takes from its node.

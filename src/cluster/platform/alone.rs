@@ -124,7 +124,7 @@ impl Cluster<'_> {
     }
 
     /// Whether a new pod changes the schema of its database when it starts, with which an old one may not work.
-    pub fn migrates(&self, workload: WorkloadRef<'_>) -> bool {
+    pub(in crate::cluster) fn migrates(&self, workload: WorkloadRef<'_>) -> bool {
         let Some(PodTemplate { spec, .. }) = self.template_of(workload) else { return false };
         spec.containers.iter().chain(&spec.init_containers).any(|container| {
             let words = container.words().flatten().flat_map(str::split_whitespace);

@@ -237,14 +237,18 @@ impl<'o> Kustomizations<'o> {
 pub(super) fn rescales(above: &Object, object: &Object) -> bool {
     let is_same = || above.kind.value == object.kind.value && above.name() == object.name();
     let is_workload = matches!(object.body, Body::Workload(_));
+    let written = if let Body::Workload(workload) = &object.body { workload.replicas.known() } else { None };
+    let is_other = |count: Option<&i64>| count.is_none() || count != written;
     match &above.body {
         Body::Kustomization(above) => {
-            let is_named = |set: &SetReplicas| set.name.known().is_none_or(|name| name == object.name());
+            let is_named = |set: &SetReplicas| {
+                set.name.known().is_none_or(|name| name == object.name()) && is_other(set.count.known())
+            };
             let patches = |patch: &InlinePatch| !is_workload || patch.patch.value.contains("replicas");
             is_workload && above.replicas.iter().any(is_named)
                 || above.patches.iter().any(|patch| concerns(patch, object) && patches(patch))
         }
-        Body::Workload(patch) => is_same() && !patch.replicas.is_absent(),
+        Body::Workload(patch) => is_same() && !patch.replicas.is_absent() && is_other(patch.replicas.known()),
         Body::Autoscaler(_) => is_same(),
         _ => false,
     }

@@ -252,11 +252,14 @@ impl Cluster<'_> {
                     "set `maxUnavailable: 0` and `maxSurge: 1`, if there is always room for a pod apart from the first";
                 if alone { (apart.to_owned(), None) } else { one_less() }
             }
+            None if alone && self.migrates(workload) => (
+                "set `maxUnavailable: 0` and `maxSurge: 1`, if the old version works on the migrated database"
+                    .to_owned(),
+                None,
+            ),
             // Who forbids a pod more may have no room for it, and the update would wait for ever.
             None if numbers.surge == 0 => {
-                let words = "set `maxUnavailable: 0` and `maxSurge: 1`";
-                let repair = workload.set_rolling(Repair::risky(words), &[("maxSurge", 1), ("maxUnavailable", 0)]);
-                (format!("{words}, if there is always room for one more pod"), repair)
+                ("set `maxUnavailable: 0` and `maxSurge: 1`, if there is always room for one more pod".to_owned(), None)
             }
             None => {
                 let words = "set `maxUnavailable: 0`";

@@ -299,9 +299,8 @@ fn shifted(lines: &str, by: isize) -> Option<String> {
     Some(lines.split('\n').map(line).collect::<Option<Vec<String>>>()?.join("\n"))
 }
 
-pub(super) fn indent(text: &str, line: usize) -> usize {
-    let rest = text.get(line..).unwrap_or("");
-    rest.len() - rest.trim_start_matches(' ').len()
+fn indent(text: &str, line: usize) -> usize {
+    crate::yaml::indentation(text.get(line..).unwrap_or(""))
 }
 
 fn line_start(text: &str, at: usize) -> usize {

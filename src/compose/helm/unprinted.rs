@@ -1,8 +1,8 @@
 //! What a template would print with other values, where an edit writes.
 
-use super::inserts::indent;
 use super::template::{Kind, Piece};
 use crate::finding::Edit;
+use crate::yaml::indentation;
 
 /// Whether an edit of a template writes where something stands that was not printed this time: an action behind a new
 /// value, or the key of a new field in a condition or in a definition that is included beside it. `all` are the templates
@@ -17,19 +17,19 @@ pub(super) fn meets_unprinted(text: &str, edit: &Edit, all: &[(&str, Vec<Piece>)
         return is_value && behind.trim_start_matches(' ').starts_with("{{");
     }
     let mut new = edit.text.lines().filter(|line| !line.trim().is_empty()).peekable();
-    let Some(column) = new.peek().map(|line| indent(line, 0)).filter(|_| edit.span.start == edit.span.end) else {
+    let Some(column) = new.peek().map(|line| indentation(line)).filter(|_| edit.span.start == edit.span.end) else {
         return false;
     };
     let key =
         |line: &str| Some(line.get(column..)?.split_once(':')?.0.to_owned()).filter(|it| !it.starts_with([' ', '-']));
     let is_beside =
-        |line: &&str| indent(line, 0) >= column || line.trim_start().starts_with("{{") || line.trim().is_empty();
+        |line: &&str| indentation(line) >= column || line.trim_start().starts_with("{{") || line.trim().is_empty();
     let beside: Vec<&str> =
         before.lines().rev().take_while(is_beside).chain(behind.lines().take_while(is_beside)).collect();
     let included = included_by(&beside.concat(), all);
     let (before, behind) = (without_actions(before), without_actions(behind));
     let is_written = |line: &&str| !line.trim().is_empty() && !line.trim_start().starts_with('#');
-    let is_inside = |line: &&str| indent(line, 0) >= column && !line.starts_with("---");
+    let is_inside = |line: &&str| indentation(line) >= column && !line.starts_with("---");
     let above = before.lines().rev().filter(is_written).take_while(is_inside);
     let siblings: Vec<String> =
         above.chain(behind.lines().filter(is_written).take_while(is_inside)).filter_map(key).collect();
@@ -47,7 +47,7 @@ fn included_by(text: &str, all: &[(&str, Vec<Piece>)]) -> Vec<String> {
             if lines.clone().next().is_some_and(|first| first.trim_start().starts_with("- ")) {
                 continue;
             }
-            let column = lines.clone().next().map_or(0, |first| indent(first, 0));
+            let column = lines.clone().next().map_or(0, indentation);
             keys.extend(lines.filter_map(|line| Some(line.get(column..)?.split_once(':')?.0.to_owned())));
             texts.push(body);
         }

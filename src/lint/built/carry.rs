@@ -2,20 +2,26 @@
 
 use std::ops::Range;
 
+use super::shared::Shared;
 use super::{ASK_FOR_BUDGET, Instance};
+use crate::cluster::is_kustomization;
 use crate::compose::places::Piece;
 use crate::compose::{Remark, Rendering};
 use crate::document::Document;
 use crate::finding::{Finding, Label, Severity};
 use crate::lint::project::Found;
+use crate::lint::worlds::paths::folder_of;
 use crate::lint::worlds::world::World;
-use crate::lint::{Project, locate};
+use crate::lint::{File, Project, locate};
 use crate::model::{Problem, ProblemKind};
 use crate::repair::{self, Change, Repair, Target};
 use crate::report::{Built, Root, Wish};
 use crate::source::{SourceId, Span};
 use crate::suppress::Ignore;
 use crate::yaml::{Node, Value};
+
+/// Rules about labels in selectors that change with a release.
+const OF_VERSIONS: &[&str] = &["selector-volatile-label", "service-selects-version"];
 
 /// Carries findings from the text of a world to the files.
 pub(super) struct Carrier<'w> {
@@ -25,7 +31,13 @@ pub(super) struct Carrier<'w> {
 
 impl Carrier<'_> {
     /// The same finding in terms of the files. `container` is the one that it is about.
-    pub(in crate::lint) fn carry(&self, (rule, finding): &Found, container: Option<String>, path: &str) -> Instance {
+    pub(super) fn carry(
+        &self,
+        (rule, finding): &Found,
+        container: Option<String>,
+        path: &str,
+        shared: &Shared,
+    ) -> Instance {
         let place = finding.span;
         let Rendering { name, is_chart, .. } = &self.world.rendering;
         let is_chart = *is_chart;
@@ -50,8 +62,12 @@ impl Carrier<'_> {
         let carried = Finding {
             span,
             related: finding.related.iter().map(related).chain(remarks.map(label)).chain(offer).collect(),
-            repair: finding.repair.as_ref().filter(|_| is_here).and_then(|repair| self.repair(repair)),
-            severity: if is_choice || is_out_of_reach { Some(Severity::Info) } else { finding.severity },
+            repair: finding.repair.as_ref().filter(|_| is_here).and_then(|repair| self.repair(repair, shared)),
+            severity: if is_choice || is_out_of_reach || self.is_version_of_base(rule.id, span) {
+                Some(Severity::Info)
+            } else {
+                finding.severity
+            },
             help: switch.map(|adds| format!("the chart has one: {adds}")).or(stays).or(beside_patch).or_else(|| {
                 let help = finding.help.clone()?;
                 Some(if is_chart {
@@ -126,7 +142,7 @@ impl Carrier<'_> {
     }
 
     /// The same changes in the files that decide; none where these read differently from what was built.
-    fn repair(&self, repair: &Repair) -> Option<Repair> {
+    fn repair(&self, repair: &Repair, shared: &Shared) -> Option<Repair> {
         let change = |change: &Change| {
             Some(match change {
                 Change::Set { at, value } => Change::Set { at: self.target(at)?, value: value.clone() },
@@ -156,7 +172,20 @@ impl Carrier<'_> {
             Change::Append { after, .. } => is_template(*after),
             Change::Uncomment { .. } => true,
         };
-        (!changes.iter().any(changes_template)).then(|| Repair { changes, ..repair.clone() })
+        let applicability = shared.allows(self, repair)?;
+        (!changes.iter().any(changes_template)).then(|| Repair { title: repair.title.clone(), applicability, changes })
+    }
+
+    /// Whether a finding is about a version that the kustomization of a base gives to all objects, of which an overlay sets
+    /// the images: no release of one environment can change it.
+    fn is_version_of_base(&self, rule: &str, origin: Span) -> bool {
+        let is_own = |file: &File| self.world.folder.as_deref() == Some(folder_of(file.source.location()));
+        let is_of_base = |file: &File| is_kustomization(file.source.location()) && !is_own(file);
+        let sets_images = |file: &File| is_own(file) && file.whole_text().is_some_and(|text| text.contains("newTag:"));
+        let mut inputs = self.world.rendering.inputs.iter().filter_map(|id| self.project.file(*id));
+        OF_VERSIONS.contains(&rule)
+            && self.project.file(origin.source).is_some_and(is_of_base)
+            && inputs.any(sets_images)
     }
 
     /// A new object that is called after the one at a place, by the name that this has in its file: the build gives both
@@ -174,7 +203,7 @@ impl Carrier<'_> {
     }
 
     /// The piece of the text that a place is, no more and no less.
-    fn piece(&self, place: Span) -> Option<Piece> {
+    pub(super) fn piece(&self, place: Span) -> Option<Piece> {
         let range = self.world.range(place);
         let around = self.world.rendering.places.all_around(&range, range.end);
         around.filter(|piece| piece.start == range.start).last().copied()

@@ -4,10 +4,10 @@ use std::cmp::Reverse;
 
 use super::carry::Carrier;
 use super::nulls;
-use crate::cluster::NO_MINIMUM;
+use crate::cluster::{NO_MINIMUM, is_kustomization};
 use crate::compose::{Offer, Remark, SELECTOR};
 use crate::finding::Label;
-use crate::lint::File;
+use crate::lint::{File, locate};
 use crate::model::Object;
 use crate::repair::Repair;
 use crate::source::Span;
@@ -30,9 +30,16 @@ impl Carrier<'_> {
             let path = base.map_or("the file that this changes", |file| file.source.path.as_str());
             let key = field.split(':').next().unwrap_or(field);
             let lacks_it = base.and_then(File::whole_text).is_some_and(|text| !text.contains(key));
-            let there =
-                if lacks_it { String::new() } else { format!("; if `{path}` has `{field}`, remove it there, too") };
             let place = self.world.origin(place);
+            let patches = base.zip(object).into_iter().flat_map(|(base, object)| self.patches_with(key, base, object));
+            let patches = patches.filter(|file| file.id != place.source).map(|file| file.source.path.as_str());
+            let paths: Vec<String> =
+                (!lacks_it).then_some(path).into_iter().chain(patches).map(|it| format!("`{it}`")).collect();
+            let there = if paths.is_empty() {
+                String::new()
+            } else {
+                format!("; if {} has `{field}`, remove it there, too", paths.join(" or "))
+            };
             let text = self.project.file(place.source).and_then(File::whole_text);
             // Labels of a kustomization are no patch.
             let is_of_patch = |above: &&str| !["commonLabels:", "pairs:"].contains(above);
@@ -51,6 +58,24 @@ impl Carrier<'_> {
             Some(nulls) => format!("{help} (in this patch, with {nulls})"),
             None => help,
         }
+    }
+
+    /// The patches and kustomizations that may write a key to an object of a file.
+    fn patches_with<'s>(&'s self, key: &'s str, base: &'s File, object: &'s Object) -> impl Iterator<Item = &'s File> {
+        let name = locate::object_at(base, self.world.origin(object.span)).map_or(object.name(), Object::name);
+        let inputs = self.world.rendering.inputs.iter().filter_map(|id| self.project.file(*id));
+        inputs.filter(move |file| file.id != base.id).filter(move |file| {
+            let text = file.whole_text().unwrap_or("");
+            let is_for_it =
+                |it: &Object| it.kind.value == object.kind.value && [name, object.name()].contains(&it.name());
+            // Operations have no name of their own.
+            let may_mean_it = if is_kustomization(file.source.location()) {
+                text.split(|letter: char| !letter.is_alphanumeric() && letter != '-').any(|word| word == name)
+            } else {
+                file.objects.iter().any(is_for_it) || file.objects.is_empty() && text.contains(&format!("/{key}"))
+            };
+            may_mean_it && text.contains(key)
+        })
     }
 
     /// What to do in the template that has printed a place.

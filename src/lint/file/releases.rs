@@ -2,9 +2,9 @@
 
 use foldhash::HashSet;
 
+use super::{File, classify};
 use crate::cluster::Purpose;
-use crate::lint::File;
-use crate::model::{Body, Delivery, Object};
+use crate::model::{Body, Delivery, Object, group_of};
 use crate::report::Release;
 use crate::source::Role;
 
@@ -16,10 +16,7 @@ pub(in crate::lint) fn of(files: &[File]) -> Vec<Release> {
         file.source.role == Role::Focus && orders_any(file) && Purpose::of(&file.source) != Purpose::Test
     };
     let focus = || files.iter().filter(is_real);
-    let mut releases = Vec::new();
-    for file in focus() {
-        releases.extend(file.releases.iter().map(|(kind, namespace, name)| release(file, kind, namespace, name)));
-    }
+    let mut releases: Vec<Release> = focus().flat_map(|file| file.releases.iter().cloned()).collect();
     let orders = || focus().flat_map(|file| file.objects.iter().filter_map(move |object| Some((file, order(object)?))));
     if orders().next().is_some() {
         let mut folders: HashSet<&str> = HashSet::default();
@@ -38,6 +35,17 @@ pub(in crate::lint) fn of(files: &[File]) -> Vec<Release> {
     }
     releases.sort();
     releases
+}
+
+/// The release that a document of a file has Flux or k3s make.
+pub(super) fn in_document(file: &File, (api_version, kind): (&str, &str), document: &str) -> Option<Release> {
+    let target = match (group_of(api_version), kind) {
+        ("helm.cattle.io", "HelmChart") => classify::of_spec(document, "targetNamespace:"),
+        (_, "HelmRelease") => None,
+        _ => return None,
+    };
+    let namespace = target.or_else(|| classify::of_metadata(document, "namespace:")).unwrap_or("");
+    Some(release(file, kind, namespace, classify::of_metadata(document, "name:")?))
 }
 
 /// An Argo CD Application; what Flux is told to apply by a `Kustomization` is a folder of a repository like this one.

@@ -3,7 +3,7 @@
 use std::ops::Range;
 use std::path::Path;
 
-use super::{File, classify, origin};
+use super::{File, classify, origin, releases};
 use crate::cluster::is_kustomization;
 use crate::model::{self, Body, Field, Metadata, NEWER, Object, Problem, ProblemKind, Spanned};
 use crate::report::Reason;
@@ -22,14 +22,7 @@ impl File {
         number: u32,
     ) {
         self.manifests += 1;
-        let by_k3s = (kind == "HelmChart" && model::group_of(api_version) == "helm.cattle.io").then_some("HelmChart");
-        if let Some(kind) = by_k3s.or((kind == "HelmRelease").then_some("HelmRelease"))
-            && let Some(name) = classify::of_metadata(document, "name:")
-        {
-            let target = by_k3s.and_then(|_| classify::of_spec(document, "targetNamespace:"));
-            let namespace = target.or_else(|| classify::of_metadata(document, "namespace:")).unwrap_or("");
-            self.releases.push((kind, namespace.to_owned(), name.to_owned()));
-        }
+        self.releases.extend(releases::in_document(self, (api_version, kind), document));
         if !model::is_custom(model::group_of(api_version)) {
             let value = api_version.as_ptr().addr().saturating_sub(document.as_ptr().addr());
             let start = document.get(..value).and_then(|before| before.rfind("apiVersion")).unwrap_or(value);

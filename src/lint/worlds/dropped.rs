@@ -1,7 +1,8 @@
 //! What becomes of a field that the API does not know, by who applies it.
 
 use crate::finding::{Finding, Severity};
-use crate::model::{ArgoSync, DROPPED, Object, REQUIRED, group_of, is_custom};
+use crate::model::{ArgoSync, DROPPED, LASTING, Object, REQUIRED, group_of, is_custom};
+use crate::repair::Change;
 
 /// Flux reads objects of Kubernetes' own kinds by their types first, which loses the field, and applies all others on the
 /// server, which refuses it.
@@ -27,6 +28,7 @@ pub(in crate::lint) fn by_argo_cd(finding: &mut Finding, object: Option<&Object>
 /// Whether Helm stops at the field or drops it depends on who installs a chart.
 pub(in crate::lint) fn by_helm(finding: &mut Finding) {
     finding.severity = finding.severity.or(Some(if is_beside(finding) { Severity::Info } else { Severity::Warning }));
+    mind_what_runs(finding);
 }
 
 fn drop_it(finding: &mut Finding, how: &str) {
@@ -39,6 +41,17 @@ fn drop_it(finding: &mut Finding, how: &str) {
     let most = if is_lost { Severity::Warning } else { Severity::Info };
     finding.severity = Some(finding.severity.map_or(most, |severity| severity.min(most)));
     finding.message = format!("{what}{how}{then}");
+    mind_what_runs(finding);
+}
+
+/// An object runs without a field that is dropped. Some cannot be added to it, or would part it from its data.
+fn mind_what_runs(finding: &mut Finding) {
+    let is_lasting = |change: &Change| matches!(change, Change::Replace { key, .. } if LASTING.contains(&key.as_str()));
+    if finding.repair.take_if(|repair| repair.changes.iter().any(is_lasting)).is_some() {
+        let first =
+            "; if it runs without the field, see first what becomes of its data, and whether it has to be created anew";
+        finding.help.iter_mut().for_each(|help| help.push_str(first));
+    }
 }
 
 /// Parts of the names of fields without which no request is lost: what a pod may do, and what is kept of it afterwards.

@@ -82,12 +82,12 @@ fn trigger(fields: &Fields<'_, '_>) -> Trigger {
     let metadata = fields.fields("metadata", &CUSTOM);
     // Source: keda.sh, the scalers for AWS SQS and RabbitMQ.
     let ignores_work =
-        [("scaleOnInFlight", "false"), ("excludeUnacknowledged", "true")].into_iter().find_map(|(key, so)| {
-            metadata
-                .as_ref()?
-                .get(key)
-                .filter(|at| at.node.text().trim_matches(['"', '\'']).eq_ignore_ascii_case(so))
-                .map(At::place)
+        [("scaleOnInFlight", false), ("excludeUnacknowledged", true)].into_iter().find_map(|(key, so)| {
+            let is_so = |at: &At<'_>| match at.node.value() {
+                Value::Str(text) => text.to_ascii_lowercase().parse() == Ok(so),
+                value => value == Value::Bool(so),
+            };
+            metadata.as_ref()?.get(key).filter(is_so).map(At::place)
         });
     Trigger { place: fields.place(), kind: fields.text("type"), ignores_work }
 }

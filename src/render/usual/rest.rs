@@ -107,13 +107,15 @@ fn incomplete(report: &Report) -> Option<String> {
     open.sort_by_key(|open| open.needs.contains(", for its values in "));
     let Needed { path, line, needs } = open.first()?;
     let place = text::flat(&format!("{path}:{line}: {needs}"));
-    let what =
-        if let [_] = open.as_slice() { "1 chart lacks".to_owned() } else { format!("{} charts lack", open.len()) };
+    let what = match open.len() {
+        1 => "1 chart lacks something at".to_owned(),
+        charts => format!("{charts} charts lack something, such as"),
+    };
     let folder = open.iter().find_map(|open| chart_of(&open.path));
     let command = folder.map(|folder| format!("helm template {folder} --values FILE"));
     let command =
         command.map_or(String::new(), |command| format!("; with the values that it gets: {}", piped(&command)));
-    Some(format!("{what} something, such as {place}{command}"))
+    Some(format!("{what} {place}{command}"))
 }
 
 /// Values that somebody may install a chart with.

@@ -138,6 +138,7 @@ pub(super) const OF_LESSONS: &[&str] = &[
     "workshop",
     "workshops",
     "quickstart",
+    "quickstarts",
     "quick-start",
     "lab",
     "labs",
