@@ -11,6 +11,7 @@ mod intent;
 mod live;
 mod lost;
 mod namesakes;
+mod outdated;
 mod printed;
 pub(super) mod reach;
 mod restarted;
@@ -280,12 +281,12 @@ impl<'f> Project<'f> {
             filled::settle(&mut diagnostics, repositories, &self.files);
             restarted::settle(&mut diagnostics, repositories, &self.files);
         }
+        let repositories = self.repositories.as_ref().map(|(repositories, _)| *repositories);
         if let Some(worlds) = self.worlds {
-            let repositories = self.repositories.as_ref().map(|(repositories, _)| *repositories);
             forgotten::settle(&mut diagnostics, worlds, repositories, &self.files);
             printed::settle(&mut diagnostics, worlds, &self.files);
         }
-        ended::settle(&mut diagnostics, self.history, &self.files, &self.sources, self.worlds, &groups);
+        ended::settle(&mut diagnostics, self.history, &self.files, &self.sources, self.worlds, repositories, &groups);
         lost::settle(&mut diagnostics, self.worlds, &self.files);
         silence::reclassify(&mut diagnostics, &groups);
         added::keep_wanted(&mut diagnostics, &groups);
@@ -488,5 +489,8 @@ pub(super) fn run(
     // Rules differ much in how long they take.
     let mut findings = by_parts(join, rules, 4, &find);
     silence::replaced(&mut findings);
+    if !config.names_version {
+        outdated::settle(cluster, &mut findings);
+    }
     findings
 }

@@ -683,3 +683,15 @@ fn no_field_gets_its_name_that_parts_what_runs_from_its_data() {
     let dropped = first_finding("misspelled-field", &files);
     assert!(dropped["fix"].is_null() && dropped["help"].as_str().unwrap().contains("its data"), "{dropped}");
 }
+
+#[test]
+fn a_cluster_may_be_as_old_as_its_manifests() {
+    let web = deployment("          image: registry.tide.net/tide:1");
+    let scaler = "apiVersion: autoscaling/v2beta2\nkind: HorizontalPodAutoscaler\nmetadata: {name: ebb}\n\
+                  spec: {maxReplicas: 4, scaleTargetRef: {apiVersion: apps/v1, kind: Deployment, name: ebb}}\n";
+    for (file, applicability) in [("k8s/scaler.yaml", "unsafe"), ("other/scaler.yaml", "safe")] {
+        let files = [("k8s/web.yaml", web.as_str()), ("k8s/service.yaml", SERVICE), (file, scaler)];
+        assert_eq!(first_finding("missing-prestop-delay", &files)["fix"]["applicability"], applicability);
+        assert!(first_finding("kind-not-served", &files)["help"].as_str().unwrap().ends_with("`--kubernetes-version`"));
+    }
+}

@@ -244,3 +244,24 @@ fn a_draft_that_its_documents_say_to_build_is_refused_as_ever() {
         assert!(said.contains(&format!(": {severity}[kustomization-refused]")), "{readme}{said}");
     }
 }
+
+#[test]
+fn a_block_is_an_error_where_a_pipeline_deploys() {
+    for (command, days, severity) in [
+        ("kubectl apply -f .", 100, "error"),
+        ("kubectl apply -f . --dry-run=client", 100, "info"),
+        ("kubectl apply -f .", 400, "info"),
+    ] {
+        let folder = tempfile::tempdir().unwrap();
+        let here = folder.path();
+        git(here, &["init", "--quiet"]);
+        git(here, &["commit", "--quiet", "--allow-empty", "--message", "first"]);
+        fs::create_dir_all(here.join(".github/workflows")).unwrap();
+        fs::write(here.join(".github/workflows/ship.yml"), format!("run: {command}\n")).unwrap();
+        fs::write(here.join("budget.yaml"), BUDGET).unwrap();
+        commit(here, days);
+        let output = lameduck(here, &["--select=pdb-blocks-eviction", "--output-format=concise"]).output().unwrap();
+        let output = String::from_utf8(output.stdout).unwrap();
+        assert!(output.contains(&format!("{severity}[pdb-blocks-eviction]")), "{command} {days}: {output}");
+    }
+}

@@ -202,6 +202,11 @@ impl Cluster<'_> {
         self.purposes.of_file(place)
     }
 
+    /// The folder of the file of a place.
+    pub(crate) fn folder_of_file(&self, place: Span) -> &str {
+        self.purposes.folder(place)
+    }
+
     fn own_sign(&self, workload: WorkloadRef<'_>) -> Option<Reliance> {
         let scaler = self.autoscalers_of(workload).find(scales);
         let scaled = scaler.map(|scaler| Reliance::new(scaler.object.title(), format!("{} scales it", scaler.title())));

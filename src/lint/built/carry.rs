@@ -14,7 +14,7 @@ use crate::lint::worlds::paths::folder_of;
 use crate::lint::worlds::world::World;
 use crate::lint::{File, Project, locate};
 use crate::model::{Problem, ProblemKind};
-use crate::repair::{self, Change, Repair, Target};
+use crate::repair::{self, Applicability, Change, Repair, Target};
 use crate::report::{Built, Root, Wish};
 use crate::source::{SourceId, Span};
 use crate::suppress::Ignore;
@@ -62,7 +62,11 @@ impl Carrier<'_> {
         let carried = Finding {
             span,
             related: finding.related.iter().map(related).chain(remarks.map(label)).chain(offer).collect(),
-            repair: finding.repair.as_ref().filter(|_| is_here).and_then(|repair| self.repair(repair, shared)),
+            repair: finding
+                .repair
+                .as_ref()
+                .filter(|_| is_here)
+                .and_then(|repair| self.repair(repair, shared.allows(self, rule.id, repair)?)),
             severity: if is_choice || is_out_of_reach || self.is_version_of_base(rule.id, span) {
                 Some(Severity::Info)
             } else {
@@ -142,7 +146,7 @@ impl Carrier<'_> {
     }
 
     /// The same changes in the files that decide; none where these read differently from what was built.
-    fn repair(&self, repair: &Repair, shared: &Shared) -> Option<Repair> {
+    fn repair(&self, repair: &Repair, applicability: Applicability) -> Option<Repair> {
         let change = |change: &Change| {
             Some(match change {
                 Change::Set { at, value } => Change::Set { at: self.target(at)?, value: value.clone() },
@@ -172,7 +176,6 @@ impl Carrier<'_> {
             Change::Append { after, .. } => is_template(*after),
             Change::Uncomment { .. } => true,
         };
-        let applicability = shared.allows(self, repair)?;
         (!changes.iter().any(changes_template)).then(|| Repair { title: repair.title.clone(), applicability, changes })
     }
 

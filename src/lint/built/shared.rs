@@ -1,6 +1,8 @@
 //! Lines that a build puts in several places: a patch for many objects, a label for all, the source of a replacement.
 //! Whoever changes such a line for one of them changes the others, too.
 
+use std::ops::Range;
+
 use foldhash::HashMap;
 
 use super::carry::Carrier;
@@ -9,36 +11,48 @@ use crate::lint::project::Found;
 use crate::repair::{Applicability, Change, Repair, Target};
 use crate::source::Span;
 
-/// How far each line may be changed that some repair would change: as all those want it whom it reaches, and not at all
-/// where one of them has no such repair.
-pub(super) struct Shared(HashMap<Span, Option<Applicability>>);
+/// By their places in the files, the lines that rules would change.
+pub(super) struct Shared(HashMap<Span, Vec<Wanted>>);
+
+/// What one rule wants of a line.
+struct Wanted {
+    rule: &'static str,
+    /// Where in the text it would change it.
+    ranges: Vec<Range<u32>>,
+    /// How far it may: as far as all these allow, and not at all where the line is somewhere else, too.
+    limit: Option<Applicability>,
+}
 
 impl Shared {
     /// `found` is all that rules have found in the text of the carrier's world.
     pub(super) fn new(carrier: &Carrier<'_>, found: &[Found]) -> Self {
-        let mut limits = HashMap::default();
-        // By their places in the files, the ranges of the text that are to change.
-        let mut wanted: HashMap<Span, Vec<(u32, u32)>> = HashMap::default();
-        for repair in found.iter().filter_map(|(_, finding)| finding.repair.as_ref()) {
-            for piece in changed(carrier, repair) {
-                wanted.entry(piece.place).or_default().push((piece.start, piece.end));
-                let limit: &mut Option<Applicability> = limits.entry(piece.place).or_insert(Some(Applicability::Safe));
-                *limit = (*limit).min(Some(repair.applicability));
+        let mut lines: HashMap<Span, Vec<Wanted>> = HashMap::default();
+        for (rule, repair) in found.iter().filter_map(|(rule, finding)| Some((rule.id, finding.repair.as_ref()?))) {
+            for Piece { start, end, place, .. } in changed(carrier, repair) {
+                let (all, limit) = (lines.entry(place).or_default(), Some(repair.applicability));
+                match all.iter_mut().find(|wanted| wanted.rule == rule) {
+                    Some(wanted) => {
+                        wanted.ranges.push(start..end);
+                        wanted.limit = wanted.limit.min(limit);
+                    }
+                    None => all.push(Wanted { rule, ranges: vec![Range { start, end }], limit }),
+                }
             }
         }
-        for piece in carrier.world.rendering.places.pieces().iter().filter(|_| !wanted.is_empty()) {
-            let meets = |(start, end): &(u32, u32)| piece.start < *end && *start < piece.end;
-            if wanted.get(&piece.place).is_some_and(|ranges| !ranges.iter().any(meets)) {
-                limits.insert(piece.place, None);
+        let pieces = if lines.is_empty() { &[] } else { carrier.world.rendering.places.pieces() };
+        for piece in pieces {
+            for wanted in lines.get_mut(&piece.place).into_iter().flatten() {
+                let is_meant = wanted.ranges.iter().any(|range| piece.start < range.end && range.start < piece.end);
+                wanted.limit = wanted.limit.filter(|_| is_meant);
             }
         }
-        Self(limits)
+        Self(lines)
     }
 
-    /// How far a repair of the text may be made in the files.
-    pub(super) fn allows(&self, carrier: &Carrier<'_>, repair: &Repair) -> Option<Applicability> {
-        let limits = changed(carrier, repair).filter_map(|piece| self.0.get(&piece.place).copied());
-        limits.fold(Some(repair.applicability), Ord::min)
+    /// How far a rule's repair of the text may be made in the files.
+    pub(super) fn allows(&self, carrier: &Carrier<'_>, rule: &str, repair: &Repair) -> Option<Applicability> {
+        let all = changed(carrier, repair).filter_map(|piece| self.0.get(&piece.place)).flatten();
+        all.filter(|wanted| wanted.rule == rule).map(|wanted| wanted.limit).fold(Some(repair.applicability), Ord::min)
     }
 }
 

@@ -6,6 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use super::Group;
 use super::silence::config_of;
 use super::weigh::{COSTS_DATA, is_about_us};
+use crate::cluster::Repositories;
 use crate::config::Date;
 use crate::finding::Severity;
 use crate::lint::File;
@@ -104,6 +105,7 @@ pub(super) fn settle(
     files: &[Option<&File>],
     sources: &Sources<'_>,
     worlds: Option<&Worlds>,
+    repositories: Option<&Repositories>,
     groups: &[Group],
 ) {
     let Some(today) = groups.iter().find_map(|(config, _)| config.today) else { return };
@@ -152,7 +154,13 @@ pub(super) fn settle(
         let top = source.and_then(|source| source.location().get(..source.project)).unwrap_or("");
         let has_ended = question.has_ended(top.trim_end_matches('/').rsplit('/').next().unwrap_or(""), *since);
         let is_told = || worlds.is_some_and(|worlds| worlds.is_told_to_build(diagnostic.finding.span.source));
-        if !has_ended && diagnostic.rule.group == rule::Group::Input && is_told() {
+        // Where a pipeline names each new image, manifests may well stay as they were first written.
+        let is_deployed = || {
+            diagnostic.severity == Severity::Error
+                && *since >= question.left
+                && repositories.is_some_and(|all| all.deploys(location(diagnostic)))
+        };
+        if !has_ended && (diagnostic.rule.group == rule::Group::Input && is_told() || is_deployed()) {
             continue;
         }
         let day = since.to_string();
