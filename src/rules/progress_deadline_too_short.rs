@@ -42,8 +42,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         let repair = Repair::safe(&help).risky_if(enough > 3600);
         let repair = workload.set_in_spec(repair, "progressDeadlineSeconds", enough);
         finding = finding.help(help).repair(repair).about(workload.subject());
-        // Who allows a start much time, and chooses no deadline, hardly expects it to take that long.
-        let is_allowance = deadline.is_default() && deadline.min_ready == 0 && !start.by_readiness;
-        out.push(if is_allowance { finding.severity(Severity::Info) } else { finding });
+        // Who allows a start much time hardly expects it to take that long.
+        out.push(if too_short { finding } else { finding.severity(Severity::Info) });
     }
 }

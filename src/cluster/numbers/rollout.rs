@@ -189,13 +189,6 @@ pub struct ProgressDeadline {
     pub min_ready: i64,
 }
 
-impl ProgressDeadline {
-    /// Whether it is Kubernetes' default, which many write down without having chosen it.
-    pub fn is_default(&self) -> bool {
-        self.seconds == DEFAULT_PROGRESS_DEADLINE
-    }
-}
-
 /// How long a pod may take to become Ready.
 pub struct SlowestStart<'c> {
     /// The container that takes the longest.

@@ -40,7 +40,9 @@ impl Merge<'_> {
         let place = field(target, "name").map_or(target.place, |name| name.place);
         let what = if kind.is_empty() { "object" } else { kind };
         let message = format!("{FINDS_NO} {what} `{name}`, and `kustomize build` leaves it out");
-        let problem = Problem { kind: ProblemKind::WithoutObject, ..refused(place, message) };
+        let is_of_pods = MAKERS.contains(&kind) || KEEPERS.contains(&kind);
+        let loss = if is_of_pods || kind.is_empty() { ProblemKind::WithoutObject } else { ProblemKind::LeftOver };
+        let problem = Problem { kind: loss, ..refused(place, message) };
         let deletes = |(of_kind, called, _): &&(String, String, Span)| *of_kind == kind && *called == name;
         if let Some((_, _, by)) = self.deleted.iter().find(deletes) {
             let related = Some((*by, "this deletes the object".to_owned()));
@@ -56,8 +58,7 @@ impl Merge<'_> {
             meant.any(|object| fits(object, patch)).then_some(near)
         };
         // With something else of its name, it is missing.
-        let is_missing =
-            || (MAKERS.contains(&kind) || KEEPERS.contains(&kind)) && objects.iter().any(|it| it.is_or_was(name));
+        let is_missing = || is_of_pods && objects.iter().any(|it| it.is_or_was(name));
         self.problems.push(match alike {
             Some(other) => {
                 let key = selector.unlike(other);
