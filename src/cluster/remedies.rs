@@ -42,7 +42,8 @@ impl Cluster<'_> {
         }
         // Where all old pods have to be gone first, each update takes so much longer.
         let waits = self.strategy_of(container.workload) == StrategyKind::Recreate;
-        let repair = Repair::safe(format!("add a preStop delay of {delay} s")).risky_if(waits);
+        let repair = Repair::safe(format!("add a preStop delay of {delay} s"));
+        let repair = repair.risky_if(waits || self.overlaps_on_files(container.workload));
         self.with_enough_grace(self.let_wait(repair, container, delay)?, container, delay)
     }
 

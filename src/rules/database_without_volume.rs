@@ -30,6 +30,9 @@ fn without(cluster: &Cluster, store: Store<'_>, place: Option<Span>) -> Finding 
             let or = format!(" in `strategy`, or keep them {by_stateful_set}");
             cluster.advise_recreate(workload, "keep them on a claim and ", &or)
         }
+        WorkloadKind::StatefulSet => {
+            "keep them on a claim of `volumeClaimTemplates`, for which it has to be created anew".to_owned()
+        }
         _ => format!("keep them on a claim: {by_stateful_set}"),
     };
     let help = match store.partner() {

@@ -43,6 +43,10 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         let repair = workload.set_in_spec(repair, "progressDeadlineSeconds", enough);
         finding = finding.help(help).repair(repair).about(workload.subject());
         // Who allows a start much time hardly expects it to take that long.
-        out.push(if too_short { finding } else { finding.severity(Severity::Info) });
+        out.push(if too_short || start.at_least >= deadline.seconds {
+            finding
+        } else {
+            finding.severity(Severity::Info)
+        });
     }
 }

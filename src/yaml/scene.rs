@@ -234,7 +234,14 @@ impl Scene<'_> {
         let item = self.text.get(line.clone()).filter(|line| line.trim_start().starts_with("- "))?;
         let is_text = |line: &&str| !line.trim().is_empty() && !line.trim_start().starts_with('#');
         let above = self.text.get(self.start..line.start)?.lines().rev().filter(is_text);
-        let mut above = above.skip_while(|line| indentation(line) > indentation(item));
+        let is_inner = |line: &&str| indentation(line) > indentation(item);
+        // One that begins as the items above it is rather one of these.
+        let first_key =
+            |line: &str| line.trim().strip_prefix("- ").map(|rest| rest.split_once(':').map(|(key, _)| key.to_owned()));
+        if above.clone().take_while(is_inner).last().is_some_and(|first| first_key(first) == first_key(item)) {
+            return None;
+        }
+        let mut above = above.skip_while(is_inner);
         let mut key = || {
             let line = above.next().filter(|line| indentation(line) == indentation(item))?;
             line.trim().strip_suffix(':').filter(|key| !key.starts_with('-'))

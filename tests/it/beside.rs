@@ -651,7 +651,7 @@ fn a_patch_for_several_is_changed_as_far_as_all_of_them_want_it() {
     let job = alike.replace("apps/v1", "batch/v1").replace("Deployment", "Job").replace("  replicas: 3\n", "");
     let job = job.replace("      containers:", "      restartPolicy: Never\n      containers:");
     let without_hook = job.replace("lifecycle: {preStop: {sleep: {seconds: 20}}}", "");
-    for (other, applicability) in [(&alike, Some("safe")), (&job, Some("unsafe")), (&without_hook, None)] {
+    for (other, is_safe) in [(&alike, true), (&job, false), (&without_hook, false)] {
         let files = [
             ("kustomization.yaml", recipe),
             ("web.yaml", &web),
@@ -663,7 +663,20 @@ fn a_patch_for_several_is_changed_as_far_as_all_of_them_want_it() {
             run(&project(&files), &[&["--select", "prestop-exceeds-grace-period", "--diff"], more].concat()).1
         };
         let made = [diff(&[]), diff(&["--unsafe-fixes"])].map(|diff| diff.contains("+++ b/patch.yaml"));
-        assert_eq!(made, [applicability == Some("safe"), applicability.is_some()], "{other}");
+        assert_eq!(made, [is_safe, true], "{other}");
+    }
+    let one = "{apiVersion: apps/v1, kind: Deployment, metadata: {name: any}, spec: {replicas: 1}}\n";
+    let beat = alike.replace("lifecycle: {preStop: {sleep: {seconds: 20}}}", "command: [celery, beat]");
+    for (other, is_fixed) in [(SERVICE.replace("tide", "ebb"), true), (beat, false)] {
+        let files = [
+            ("kustomization.yaml", recipe),
+            ("web.yaml", &web),
+            ("service.yaml", SERVICE),
+            ("other.yaml", &other),
+            ("patch.yaml", one),
+        ];
+        let (_, diff, _) = run(&project(&files), &["--select", "single-replica", "--diff", "--unsafe-fixes"]);
+        assert_eq!(diff.contains("replicas: 2"), is_fixed, "{other}");
     }
 }
 
@@ -693,5 +706,18 @@ fn a_cluster_may_be_as_old_as_its_manifests() {
         let files = [("k8s/web.yaml", web.as_str()), ("k8s/service.yaml", SERVICE), (file, scaler)];
         assert_eq!(first_finding("missing-prestop-delay", &files)["fix"]["applicability"], applicability);
         assert!(first_finding("kind-not-served", &files)["help"].as_str().unwrap().ends_with("`--kubernetes-version`"));
+    }
+}
+
+#[test]
+fn a_delay_is_no_safe_fix_where_two_pods_then_share_their_files_for_longer() {
+    let web = deployment(
+        "          image: registry.tide.net/tide:1\n          env: [{name: STORE, value: 'sqlite:///data/tide'}]",
+    );
+    let web = web.replace("replicas: 3", "replicas: 1");
+    let volume = "          volumeMounts: [{name: data, mountPath: /data}]\n      volumes: [{name: data, persistentVolumeClaim: {claimName: tide}}]\n";
+    for (web, applicability) in [(format!("{web}{volume}"), "unsafe"), (web, "safe")] {
+        let finding = first_finding("missing-prestop-delay", &[("web.yaml", &web), ("service.yaml", SERVICE)]);
+        assert_eq!(finding["fix"]["applicability"], applicability, "{finding}");
     }
 }

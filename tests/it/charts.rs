@@ -616,6 +616,10 @@ fn no_fix_breaks_values_that_another_program_gives() {
         ("charts/web/fleet.yaml", "helm: {values: {KEY: {}}}\n"),
         ("release.yaml", &of_registry),
         ("eu.tftpl", "KEY: {}\n"),
+        (
+            "charts/main.tf",
+            "locals {\n  chart = \"./web\"\n}\nresource \"helm_release\" \"d\" {\n  chart = local.chart\n  set { name = \"KEY\" }\n}\n",
+        ),
         ("us.json", "{\"KEY\": {}}\n"),
         ("locals.tf", "locals {\n  asia = yamlencode({ KEY = {} })\n}\n"),
         ("app.yaml", "source: {repoURL: shop.net/charts, chart: web, helm: {valuesObject: {KEY: {}}}}\n"),

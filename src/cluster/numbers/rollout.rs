@@ -195,6 +195,8 @@ pub struct SlowestStart<'c> {
     pub container: ContainerRef<'c>,
     /// How long its probes let it take.
     pub seconds: i64,
+    /// How many of them pass before anybody asks it.
+    pub at_least: i64,
     /// Where that is written.
     pub place: Span,
     /// Whether it is a readiness probe that begins so late.
@@ -224,7 +226,9 @@ impl Cluster<'_> {
             let readiness = written.readiness.as_ref().and_then(|probe| Some((probe.starts_after()?, probe)));
             let (seconds, probe) = startup.into_iter().chain(readiness).max_by_key(|(seconds, _)| *seconds)?;
             let by_readiness = written.readiness.as_ref().is_some_and(|readiness| std::ptr::eq(readiness, probe));
-            Some(SlowestStart { container, seconds, place: probe.block.place(), by_readiness })
+            let probes = written.startup.iter().chain(&written.readiness);
+            let at_least = probes.filter_map(|probe| probe.starts_after()).max().unwrap_or(0);
+            Some(SlowestStart { container, seconds, at_least, place: probe.block.place(), by_readiness })
         });
         starts.max_by_key(|start| start.seconds)
     }

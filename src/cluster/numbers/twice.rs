@@ -147,6 +147,14 @@ impl Cluster<'_> {
         self.may_need_turns(workload) || self.keeps_apart(workload).is_some() || self.migrates(workload)
     }
 
+    /// Whether the only pod of a workload keeps its state on a volume, which the next one opens while it stops.
+    pub(in crate::cluster) fn overlaps_on_files(&self, workload: WorkloadRef<'_>) -> bool {
+        let obstacles = LazyCell::new(|| self.obstacles(workload));
+        !self.asks_for_several(workload)
+            && obstacles.iter().any(|it| matches!(it.need, Need::State))
+            && obstacles.iter().any(|it| matches!(it.need, Need::Claim(_) | Need::Mode | Need::Volume))
+    }
+
     /// All that speaks against two pods of a workload at once, what is certain first.
     pub fn obstacles<'c>(&'c self, workload: WorkloadRef<'c>) -> Vec<Obstacle<'c>> {
         let store = self.store_of(workload);

@@ -110,12 +110,14 @@ impl Repositories {
         folders.iter().flat_map(|commands| commands.iter()).find(|it| is_it(&it.line)).map(|it| it.file.clone())
     }
 
-    /// Whether a pipeline above a manifest applies something to a cluster.
+    /// Whether a pipeline above a manifest applies something of the project to a cluster.
     pub(crate) fn deploys(&self, location: &str) -> bool {
         let applies = |Command { file, line }: &Command| {
             let is_pipeline = file.starts_with(".github/workflows/") || file.starts_with(".gitlab");
             let has = |words: [&str; 2]| words.iter().all(|word| line.contains(word));
-            is_pipeline && (has(["kubectl", " apply "]) || has(["helm", " upgrade "])) && !line.contains("--dry-run")
+            is_pipeline
+                && (has(["kubectl", " apply "]) || has(["helm", " upgrade "]))
+                && !["--dry-run", "://"].iter().any(|word| line.contains(word))
         };
         (self.commands)(location).iter().any(|commands| commands.iter().any(applies))
     }

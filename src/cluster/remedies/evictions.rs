@@ -92,17 +92,17 @@ impl Cluster<'_> {
         let (Uncountable::Owner(workload) | Uncountable::Passing(workload) | Uncountable::NoController(workload)) =
             uncountable;
         let alone = self.workloads_of_budget(budget).all(|other| other.id == workload.id);
+        let instead = if budget.max_unavailable.is_absent() { "" } else { " in place of `maxUnavailable`" };
+        let least = format!("write `minAvailable` as an integer{instead}");
         match uncountable {
-            Uncountable::NoController(_) => {
-                "write `minAvailable` as an integer, or let a Deployment make the pods".to_owned()
-            }
+            Uncountable::NoController(_) => format!("{least}, or let a Deployment make the pods"),
             Uncountable::Owner(workload) if alone && workload.is_per_node() => {
                 "delete the budget: a drain leaves the pods of a DaemonSet alone".to_owned()
             }
-            _ if alone => "write `minAvailable` as an integer".to_owned(),
+            _ if alone => least,
             _ => {
                 let title = workload.title();
-                format!("narrow the selector so that it leaves out {title}, or write `minAvailable` as an integer")
+                format!("narrow the selector so that it leaves out {title}, or {least}")
             }
         }
     }

@@ -41,7 +41,11 @@ impl Merge<'_> {
         let what = if kind.is_empty() { "object" } else { kind };
         let message = format!("{FINDS_NO} {what} `{name}`, and `kustomize build` leaves it out");
         let is_of_pods = MAKERS.contains(&kind) || KEEPERS.contains(&kind);
-        let loss = if is_of_pods || kind.is_empty() { ProblemKind::WithoutObject } else { ProblemKind::LeftOver };
+        let loss = if is_of_pods || ["", "CronJob", "HelmRelease", "Job"].contains(&kind) {
+            ProblemKind::WithoutObject
+        } else {
+            ProblemKind::LeftOver
+        };
         let problem = Problem { kind: loss, ..refused(place, message) };
         let deletes = |(of_kind, called, _): &&(String, String, Span)| *of_kind == kind && *called == name;
         if let Some((_, _, by)) = self.deleted.iter().find(deletes) {

@@ -149,6 +149,13 @@ fn replace<'s>(root: &mut Node<'s>, path: &[String], value: Node<'s>, place: Spa
 }
 
 fn remove<'s>(root: &mut Node<'s>, path: &[String], place: Span) -> Result<Node<'s>, Problem> {
+    if path == [""] {
+        let problem = refused(place, "an operation cannot remove the whole object");
+        return Err(help(
+            problem,
+            "in place of this patch, write one with its `apiVersion`, `kind` and name, and `$patch: delete`",
+        ));
+    }
     if find(root, path).is_none() {
         // Kustomize up to 5.8.1 gives these a namespace, which projects take away again.
         let is_policy =

@@ -399,6 +399,8 @@ pub(super) fn objects<'s>(documents: &Documents<'s>, asked: Span, state: &mut St
             let problem = refused(place, format!("this {kind} has no `metadata.name`"));
             let step = if value.at(&["metadata", "generateName"]).is_some() {
                 "write `name` instead of `generateName`, which `kustomize build` does not take"
+            } else if kind == "Component" && said(&["apiVersion"]).starts_with("kustomize.config.k8s.io/") {
+                "name its folder in `components`, and take the file out of `resources`"
             } else if said(&["apiVersion"]).starts_with("kustomize.config.k8s.io/") {
                 "name its folder in `resources`, not the file; it has to be one that the overlay is not in"
             } else {

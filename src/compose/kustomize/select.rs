@@ -25,7 +25,9 @@ impl Selector {
         let mut pattern = |name: &str| {
             Pattern::new(text(node, name).unwrap_or("")).unwrap_or_else(|reason| {
                 let place = field(node, name).map_or(node.place, |field| field.place);
-                problems.push(refused(place, format!("this is no regular expression: {reason}")));
+                let problem = refused(place, format!("this is no regular expression: {reason}"));
+                let is_glob = text(node, name).is_some_and(|text| text.starts_with('*'));
+                problems.push(Problem { help: is_glob.then(|| "write `.*` for `*`".to_owned()), ..problem });
                 is_good = false;
                 Pattern::Any
             })

@@ -12,8 +12,8 @@ use crate::finding::{Finding, Label, Severity};
 use crate::lint::project::Found;
 use crate::lint::worlds::paths::folder_of;
 use crate::lint::worlds::world::World;
-use crate::lint::{File, Project, locate};
-use crate::model::{Problem, ProblemKind};
+use crate::lint::{Project, locate};
+use crate::model::{Body, Problem, ProblemKind};
 use crate::repair::{self, Applicability, Change, Repair, Target};
 use crate::report::{Built, Root, Wish};
 use crate::source::{SourceId, Span};
@@ -67,7 +67,7 @@ impl Carrier<'_> {
                 .as_ref()
                 .filter(|_| is_here)
                 .and_then(|repair| self.repair(repair, shared.allows(self, rule.id, repair)?)),
-            severity: if is_choice || is_out_of_reach || self.is_version_of_base(rule.id, span) {
+            severity: if is_choice || is_out_of_reach || self.is_version_of_base(rule.id, finding) {
                 Some(Severity::Info)
             } else {
                 finding.severity
@@ -179,16 +179,21 @@ impl Carrier<'_> {
         (!changes.iter().any(changes_template)).then(|| Repair { title: repair.title.clone(), applicability, changes })
     }
 
-    /// Whether a finding is about a version that the kustomization of a base gives to all objects, of which an overlay sets
-    /// the images: no release of one environment can change it.
-    fn is_version_of_base(&self, rule: &str, origin: Span) -> bool {
-        let is_own = |file: &File| self.world.folder.as_deref() == Some(folder_of(file.source.location()));
-        let is_of_base = |file: &File| is_kustomization(file.source.location()) && !is_own(file);
-        let sets_images = |file: &File| is_own(file) && file.whole_text().is_some_and(|text| text.contains("newTag:"));
-        let mut inputs = self.world.rendering.inputs.iter().filter_map(|id| self.project.file(*id));
+    /// Whether a finding is about a version that the kustomization of a base gives to a workload whose image the overlay
+    /// names: no release of one environment can change it.
+    fn is_version_of_base(&self, rule: &str, finding: &Finding) -> bool {
+        let location = |place: Span| self.project.file(self.world.origin(place).source).map(|it| it.source.location());
+        let is_own = |location: &str| self.world.folder.as_deref() == Some(folder_of(location));
+        let has_own_image = |place: Span| match locate::object_at(&self.world.file, place).map(|it| &it.body) {
+            Some(Body::Workload(workload)) => {
+                let containers = workload.template.iter().flat_map(|template| &template.spec.containers);
+                containers.filter_map(|it| location(it.image.value_place()?)).any(is_own)
+            }
+            _ => false,
+        };
         OF_VERSIONS.contains(&rule)
-            && self.project.file(origin.source).is_some_and(is_of_base)
-            && inputs.any(sets_images)
+            && location(finding.span).is_some_and(|it| is_kustomization(it) && !is_own(it))
+            && finding.related.iter().map(|label| label.span).chain([finding.span]).any(has_own_image)
     }
 
     /// A new object that is called after the one at a place, by the name that this has in its file: the build gives both

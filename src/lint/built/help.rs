@@ -4,11 +4,11 @@ use std::cmp::Reverse;
 
 use super::carry::Carrier;
 use super::nulls;
-use crate::cluster::{NO_MINIMUM, is_kustomization};
+use crate::cluster::NO_MINIMUM;
 use crate::compose::{Offer, Remark, SELECTOR};
 use crate::finding::Label;
 use crate::lint::{File, locate};
-use crate::model::Object;
+use crate::model::{Body, Field, Object};
 use crate::repair::Repair;
 use crate::source::Span;
 use crate::yaml::indentation;
@@ -62,19 +62,22 @@ impl Carrier<'_> {
 
     /// The patches and kustomizations that may write a key to an object of a file.
     fn patches_with<'s>(&'s self, key: &'s str, base: &'s File, object: &'s Object) -> impl Iterator<Item = &'s File> {
-        let name = locate::object_at(base, self.world.origin(object.span)).map_or(object.name(), Object::name);
+        let written = locate::object_at(base, self.world.origin(object.span)).map_or(object.name(), Object::name);
+        let is_called = move |name: &str| name == written || name == object.name();
+        let is_named = move |name: &Field<String>| name.known().is_some_and(|name| is_called(name));
         let inputs = self.world.rendering.inputs.iter().filter_map(|id| self.project.file(*id));
         inputs.filter(move |file| file.id != base.id).filter(move |file| {
-            let text = file.whole_text().unwrap_or("");
-            let is_for_it =
-                |it: &Object| it.kind.value == object.kind.value && [name, object.name()].contains(&it.name());
-            // Operations have no name of their own.
-            let may_mean_it = if is_kustomization(file.source.location()) {
-                text.split(|letter: char| !letter.is_alphanumeric() && letter != '-').any(|word| word == name)
-            } else {
-                file.objects.iter().any(is_for_it) || file.objects.is_empty() && text.contains(&format!("/{key}"))
+            let has = |word: &str| file.whole_text().is_some_and(|text| text.contains(word));
+            let writes = |it: &Object| match &it.body {
+                Body::Kustomization(recipe) => {
+                    key == "replicas" && recipe.replicas.iter().any(|set| is_named(&set.name))
+                        || recipe.patches.iter().any(|it| is_named(&it.name) && it.patch.value.contains(key))
+                }
+                _ => is_called(it.name()) && it.kind.value == object.kind.value && has(key),
             };
-            may_mean_it && text.contains(key)
+            // Operations have no name but that of their file.
+            let operates = || file.objects.is_empty() && file.source.path.contains(written) && has(&format!("/{key}"));
+            file.objects.iter().any(writes) || operates()
         })
     }
 

@@ -11,6 +11,8 @@ use crate::lint::project::Found;
 use crate::repair::{Applicability, Change, Repair, Target};
 use crate::source::Span;
 
+const GRACE: &str = "terminationGracePeriodSeconds";
+
 /// By their places in the files, the lines that rules would change.
 pub(super) struct Shared(HashMap<Span, Vec<Wanted>>);
 
@@ -52,7 +54,11 @@ impl Shared {
     /// How far a rule's repair of the text may be made in the files.
     pub(super) fn allows(&self, carrier: &Carrier<'_>, rule: &str, repair: &Repair) -> Option<Applicability> {
         let all = changed(carrier, repair).filter_map(|piece| self.0.get(&piece.place)).flatten();
-        all.filter(|wanted| wanted.rule == rule).map(|wanted| wanted.limit).fold(Some(repair.applicability), Ord::min)
+        let limits = all.filter(|wanted| wanted.rule == rule).map(|wanted| wanted.limit);
+        // More time to stop harms nobody else, but for a Job, which has to be created anew.
+        let is_grace = |change: &Change| matches!(change, Change::Set { at, .. } if at.path.last().is_some_and(|key| key == GRACE));
+        let least = repair.changes.iter().all(is_grace).then_some(Applicability::Unsafe.min(repair.applicability));
+        limits.fold(Some(repair.applicability), Ord::min).max(least)
     }
 }
 

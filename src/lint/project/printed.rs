@@ -7,8 +7,7 @@ use crate::document::Document;
 use crate::lint::File;
 use crate::lint::worlds::Worlds;
 use crate::lint::worlds::orders::top;
-use crate::lint::worlds::world::World;
-use crate::model::{Body, Object};
+use crate::model::{Body, Container, Object};
 use crate::report::Diagnostic;
 use crate::source::{SourceId, Span};
 use crate::yaml::Node;
@@ -20,37 +19,56 @@ const OF_AN_OVERLAY: usize = 3;
 /// which is applied.
 pub(super) fn settle(diagnostics: &mut [Diagnostic], worlds: &Worlds, files: &[Option<&File>]) {
     let file = |id: SourceId| files.get(id.0 as usize).copied().flatten();
-    let by_objects = LazyCell::new(|| {
-        let built = worlds.built().filter(|it| it.folder.is_some() && it.rendering.inputs.len() >= OF_AN_OVERLAY);
-        let entries = built.filter_map(|it| Some(((top(file(*it.rendering.inputs.first()?)?), names(&it.file)), it)));
-        entries.collect::<BTreeMap<_, &World>>()
+    let by_outline = LazyCell::new(|| {
+        let mut by_outline: BTreeMap<_, Vec<&str>> = BTreeMap::new();
+        for world in worlds.built().filter(|it| it.folder.is_some() && it.rendering.inputs.len() >= OF_AN_OVERLAY) {
+            let top = world.rendering.inputs.first().and_then(|id| file(*id)).map(top);
+            by_outline.entry((top, outline(&world.file))).or_default().push(&world.rendering.name);
+        }
+        by_outline
     });
-    let mut known: BTreeMap<SourceId, Option<&World>> = BTreeMap::new();
+    let mut known: BTreeMap<SourceId, Option<String>> = BTreeMap::new();
     let counts = |it: &&mut Diagnostic| it.built.is_none() && it.object.is_some() && !it.is_live;
     for diagnostic in diagnostics.iter_mut().filter(counts) {
         let id = diagnostic.finding.span.source;
-        let source = known.entry(id).or_insert_with(|| {
+        let sources = known.entry(id).or_insert_with(|| {
             let file = file(id).filter(|file| file.objects.len() > 1 && worlds.fate(id).is_none())?;
-            let world = *by_objects.get(&(top(file), names(file)))?;
+            let names = by_outline.get(&(Some(top(file)), outline(file)))?;
             let workload = file.objects.iter().find(|it| matches!(it.body, Body::Workload(_)))?;
-            is_sorted_at(file, workload.span).then_some(world)
+            is_sorted_at(file, workload.span).then(|| names.join("` or `"))
         });
-        let Some(World { rendering, .. }) = source else { continue };
+        let Some(sources) = sources else { continue };
         diagnostic.finding.repair = None;
-        diagnostic
-            .finding
-            .message
-            .push_str(&format!("; change it in `{}`, which this file is built from", rendering.name));
+        diagnostic.finding.message.push_str(&format!("; change it in `{sources}`, which this file is built from"));
     }
 }
 
+/// What tells an object of one environment from that of others.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+struct Outline<'f> {
+    kind: &'f str,
+    namespace: Option<&'f str>,
+    name: &'f str,
+    replicas: Option<i64>,
+    images: Vec<&'f str>,
+}
+
 /// The workloads and Services of a file.
-fn names(file: &File) -> Vec<(&str, Option<&str>, &str)> {
-    let counts = |it: &&Object| matches!(it.body, Body::Workload(_) | Body::Service(_));
-    let objects = file.objects.iter().filter(counts);
-    let mut names: Vec<_> = objects.map(|it| (it.kind.value.as_str(), it.namespace(), it.name())).collect();
-    names.sort_unstable();
-    names
+fn outline<'f>(file: &'f File) -> Vec<Outline<'f>> {
+    let of = |object: &'f Object| {
+        let (replicas, images) = match &object.body {
+            Body::Workload(workload) => {
+                let containers = workload.template.iter().flat_map(|template| &template.spec.containers);
+                (workload.replicas.known().copied(), containers.filter_map(Container::image).collect())
+            }
+            Body::Service(_) => (None, Vec::new()),
+            _ => return None,
+        };
+        Some(Outline { kind: &object.kind.value, namespace: object.namespace(), name: object.name(), replicas, images })
+    };
+    let mut all: Vec<Outline<'f>> = file.objects.iter().filter_map(of).collect();
+    all.sort_unstable();
+    all
 }
 
 /// Whether the fields of the object at a place are in the order of the alphabet, as programs print them and nobody writes them.

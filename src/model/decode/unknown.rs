@@ -88,10 +88,15 @@ impl Reader {
         let capital = if is_small { ", and its value as the API spells it, with a capital letter" } else { "" };
         // Where it counts, the API server would refuse the object for these values.
         let repair = advice.repair(entry.key, at.node.text_span()).filter(|_| quotes.is_empty() && !is_small);
+        let rival = advice.name().filter(|_| matches!(advice, Advice::Write(_))).and_then(|name| rival(at.node, name));
+        let repair = repair.filter(|_| rival.is_none());
+        let only = rival.map_or(String::new(), |rival| {
+            format!(" in place of `{rival}`, or remove it: only one of the two may be there")
+        });
         // A second one of a name would take the place of the first, and Kustomize refuses both.
         let is_taken = matches!(advice, Advice::Write(name) if at.node.get(name).is_some());
         let once = if is_taken { "; where the same file has that already, make one of the two" } else { "" };
-        self.report(kind, entry.key_span, message, format!("{advice}{quotes}{capital}{once}"), repair);
+        self.report(kind, entry.key_span, message, format!("{advice}{only}{quotes}{capital}{once}"), repair);
     }
 
     /// Says once what an object has beside its fields that resembles none: mostly settings of a program or a chart.
@@ -131,6 +136,17 @@ impl Reader {
         self.add(Problem { kind: ProblemKind::WrongType, span, message, help, related, repair: None });
         true
     }
+}
+
+/// A field of a mapping beside which another one is refused.
+fn rival(mapping: Node<'_>, name: &str) -> Option<&'static str> {
+    const ONE_OF: [&[&str]; 3] = [
+        &["exec", "grpc", "httpGet", "sleep", "tcpSocket"],
+        &["maxUnavailable", "minAvailable"],
+        &["value", "valueFrom"],
+    ];
+    let fields = ONE_OF.iter().find(|fields| fields.contains(&name))?;
+    fields.iter().copied().find(|other| *other != name && mapping.get(other).is_some())
 }
 
 /// What is lost with a field that the API does not know.

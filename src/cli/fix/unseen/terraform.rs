@@ -36,12 +36,16 @@ impl Terraform {
         let mut all = Vec::new();
         for (folder, blocks) in &self.modules {
             let tells = |block: &str| may_meet_a_fix(block) || self.reads_values(folder, block);
-            let is_of_locals = |block: &str| block.lines().any(|line| line.starts_with("locals"));
-            let locals_tell = blocks.iter().any(|(_, block)| is_of_locals(block) && tells(block));
+            let is_of_locals = |block: &&str| block.lines().any(|line| line.starts_with("locals"));
+            let locals: Vec<&str> = blocks.iter().map(|(_, block)| block.as_str()).filter(is_of_locals).collect();
+            let locals = locals.join("\n");
+            let locals_tell = tells(&locals);
             for (file, block) in blocks {
                 let mut effects = effects(file, block, false);
-                if locals_tell && block.contains("local.") || self.reads_values(folder, block) {
-                    effects.extend(charts_in(block).map(Effect::Values));
+                let has_locals = block.contains("local.");
+                if has_locals && locals_tell || tells(block) {
+                    let shared = charts_in(&locals).filter(|_| has_locals && block.contains("chart"));
+                    effects.extend(charts_in(block).chain(shared).map(Effect::Values));
                 }
                 all.extend(effects.into_iter().map(|effect| (file.as_path(), effect)));
             }
@@ -60,7 +64,8 @@ impl Terraform {
             let as_json = || read(&folder.join(path.trim_start_matches("${path.module}/")));
             self.values.contains(name)
                 || name.contains('$')
-                || name.rsplit('.').next() == Some("json") && as_json().is_none_or(|text| may_meet_a_fix(&text))
+                || name.rsplit('.').next() == Some("json")
+                    && as_json().map_or(name.contains("values"), |text| may_meet_a_fix(&text))
         })
     }
 }
