@@ -157,7 +157,7 @@ impl Project<'_> {
             let syncs: Vec<_> = alike.iter().flat_map(|world| syncs_built(appliers, world)).collect();
             project.cluster.sync_as(|_| syncs.clone());
         }
-        let carriers: Vec<Carrier<'_>> = alike.iter().map(|world| Carrier { project: self, world }).collect();
+        let carriers: Vec<Carrier<'_>> = alike.iter().map(|world| Carrier::new(self, world)).collect();
         // What a chart's values decide is anywhere in what it prints.
         if let Some(only) = only.filter(|_| !first.rendering.is_chart) {
             let is_open = |object| carriers.iter().flat_map(|it| it.files(object)).any(|file| only.contains(&file));

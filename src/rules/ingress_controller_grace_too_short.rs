@@ -1,5 +1,5 @@
 use crate::cluster::{Cluster, ContainerRef};
-use crate::finding::Finding;
+use crate::finding::{Finding, Severity};
 use crate::repair::{Repair, Value};
 
 /// For how long the controller goes on serving after it was told to stop, as an argument of its own.
@@ -72,7 +72,9 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
                 finding.because(container.image.place().unwrap_or_else(|| container.title()), "the ingress controller");
         }
         finding.timeline = cluster.timeline(container);
-        out.push(finding);
+        // To wait only helps where something sends the requests elsewhere meanwhile.
+        let waits_in_vain = !short && !lacks && cluster.is_reached_by_node(container.workload);
+        out.push(if waits_in_vain { finding.severity(Severity::Info) } else { finding });
     }
 }
 

@@ -734,3 +734,15 @@ fn a_webhook_of_a_chart_leaves_out_the_namespace_of_its_release() {
     let help = report["diagnostics"][0]["help"].as_str().unwrap();
     assert!(help.contains("values: [{{ .Release.Namespace }}]"), "{help}");
 }
+
+#[test]
+fn an_autoscaler_that_a_release_switches_off_is_no_wish_for_more_pods() {
+    let Some((project, write)) = begin_chart("charts/web") else { return };
+    let scaler = "{{- if .Values.scales }}\napiVersion: autoscaling/v2\nkind: HorizontalPodAutoscaler\nmetadata: {name: web}\n\
+                  spec: {minReplicas: 2, maxReplicas: 4, scaleTargetRef: {apiVersion: apps/v1, kind: Deployment, name: web}}\n{{- end }}\n";
+    write("charts/web/values.yaml", "scales: true\n");
+    write("charts/web/templates/scaler.yaml", scaler);
+    write("charts/web/templates/web.yaml", &WEB.replace("replicas: 3", "replicas: 1"));
+    write("web.yaml", &release("  values: {scales: false}\n"));
+    assert_eq!(severities(&project, "single-replica"), ["info"]);
+}

@@ -14,6 +14,9 @@ use crate::model::{Backend, Object, PortRef, Route, Service, ServicePort, Spanne
 /// ingress-nginx `internal/ingress/controller/controller.go`, `serviceEndpoints`.
 const STRICT: &[&str] = &["alb", "gce", "traefik"];
 
+/// Ports that nobody writes by mistake: they keep clients from a path.
+const NOWHERE: &[i64] = &[1, 9, 65534, 65535];
+
 /// A port that a route asks for, and that its Service does not have.
 pub struct LostPort<'c> {
     /// The Ingress or route.
@@ -69,6 +72,7 @@ impl Cluster<'_> {
         let is_action = matches!(&port.value, PortRef::Name(name) if name == "use-annotation");
         let may_answer = ports.is_empty()
             || is_action
+            || matches!(port.value, PortRef::Number(number) if NOWHERE.contains(&number))
             || answers_itself(route.object)
             || ports.iter().any(|own| may_be(own, &port.value))
             || may_lead && may_take_target(route);

@@ -68,6 +68,14 @@ impl Cluster<'_> {
         service.kind.known().is_none_or(|kind| kind == "ClusterIP") && self.routes_of(service).next().is_none()
     }
 
+    /// Whether clients from outside come to the pod of each node by that node's own ports, and by no Service.
+    pub fn is_reached_by_node(&self, workload: WorkloadRef<'_>) -> bool {
+        let shares_network = self.template_of(workload).is_some_and(|it| it.spec.host_network.known() == Some(&true));
+        workload.is_per_node()
+            && (shares_network || self.host_port(workload).is_some())
+            && self.services_of(workload).all(|service| self.is_inside(service))
+    }
+
     /// Whether there is never a second pod behind a Service that could answer in place of the first.
     pub fn leads_to_one_pod(&self, service: Of<'_, Service>) -> bool {
         let mut behind = self.workloads_of_service(service).peekable();

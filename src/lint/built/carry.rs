@@ -1,6 +1,9 @@
 //! From places in something built to the places in the files that decided them.
 
+use std::cell::OnceCell;
 use std::ops::Range;
+
+use foldhash::HashMap;
 
 use super::shared::Shared;
 use super::{ASK_FOR_BUDGET, Instance};
@@ -12,8 +15,8 @@ use crate::finding::{Finding, Label, Severity};
 use crate::lint::project::Found;
 use crate::lint::worlds::paths::folder_of;
 use crate::lint::worlds::world::World;
-use crate::lint::{Project, locate};
-use crate::model::{Body, Problem, ProblemKind};
+use crate::lint::{File, Project, locate};
+use crate::model::{Body, Object, Problem, ProblemKind};
 use crate::repair::{self, Applicability, Change, Repair, Target};
 use crate::report::{Built, Root, Wish};
 use crate::source::{SourceId, Span};
@@ -27,9 +30,32 @@ const OF_VERSIONS: &[&str] = &["selector-volatile-label", "service-selects-versi
 pub(super) struct Carrier<'w> {
     pub(in crate::lint) project: &'w Project<'w>,
     pub(in crate::lint) world: &'w World,
+    /// Its files by the names of their objects, and without a name those that may be about any; made when first asked for.
+    by_name: OnceCell<HashMap<&'w str, Vec<&'w File>>>,
 }
 
-impl Carrier<'_> {
+impl<'w> Carrier<'w> {
+    pub(super) fn new(project: &'w Project<'w>, world: &'w World) -> Self {
+        Self { project, world, by_name: OnceCell::new() }
+    }
+
+    /// The files that have an object of a name, and the kustomizations and JSON patches, in the order of their paths.
+    pub(super) fn files_about(&self, name: &str) -> Vec<&'w File> {
+        let by_name = self.by_name.get_or_init(|| {
+            let mut by_name: HashMap<&str, Vec<&File>> = HashMap::default();
+            for file in self.world.rendering.inputs.iter().filter_map(|id| self.project.file(*id)) {
+                let is_for_any = file.objects.is_empty() || is_kustomization(file.source.location());
+                let names = file.objects.iter().map(Object::name).filter(|_| !is_for_any);
+                names.chain(is_for_any.then_some("")).for_each(|name| by_name.entry(name).or_default().push(file));
+            }
+            by_name
+        });
+        let mut files: Vec<&File> = [name, ""].iter().filter_map(|name| by_name.get(name)).flatten().copied().collect();
+        files.sort_by_key(|file| file.id);
+        files.dedup_by_key(|file| file.id);
+        files
+    }
+
     /// The same finding in terms of the files. `container` is the one that it is about.
     pub(super) fn carry(
         &self,

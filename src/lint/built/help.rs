@@ -65,8 +65,7 @@ impl Carrier<'_> {
         let written = locate::object_at(base, self.world.origin(object.span)).map_or(object.name(), Object::name);
         let is_called = move |name: &str| name == written || name == object.name();
         let is_named = move |name: &Field<String>| name.known().is_some_and(|name| is_called(name));
-        let inputs = self.world.rendering.inputs.iter().filter_map(|id| self.project.file(*id));
-        inputs.filter(move |file| file.id != base.id).filter(move |file| {
+        self.files_about(written).into_iter().filter(move |file| file.id != base.id).filter(move |file| {
             let has = |word: &str| file.whole_text().is_some_and(|text| text.contains(word));
             let writes = |it: &Object| match &it.body {
                 Body::Kustomization(recipe) => {
