@@ -10,6 +10,8 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
             continue;
         }
         let service = exposure.service.title();
+        let has_hook = container.lifecycle.as_ref().is_some_and(|lifecycle| lifecycle.post_start.is_some());
+        let when = if has_hook { "once its postStart hook has ended" } else { "the moment its process starts" };
         let (harm, severity) = match &container.startup {
             Some(_) => (
                 format!(
@@ -29,7 +31,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
                 )
             }
             None => (
-                format!("the moment its process starts, so {service} sends it requests that it cannot answer yet"),
+                format!("{when}, so {service} sends it requests that it cannot answer yet"),
                 // Where the old pod is gone before, nobody answers until the new one does, with a probe or without.
                 (cluster.answers_at_once(container)
                     || cluster.only_looks_on(container)

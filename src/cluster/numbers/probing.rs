@@ -60,16 +60,20 @@ impl Cluster<'_> {
             && self.containers(container.workload).any(|other| !looks_on(other) && self.is_exposed(other))
     }
 
-    /// Whether something else than a probe keeps a container from being Ready before it answers: its `postStart` hook waits
-    /// for it in a loop, or its pod for a load balancer's check.
+    /// Whether something else than a probe keeps a container from being Ready before it answers: its `postStart` hook sleeps
+    /// or waits for it in a loop, or its pod waits for a load balancer's check.
     pub fn is_held_otherwise(&self, container: ContainerRef<'_>) -> bool {
         let hook = container.lifecycle.as_ref().and_then(|lifecycle| lifecycle.post_start.as_ref()?.action.as_ref());
-        let loops = |script: &String| {
+        let waits = |script: &String| {
             let has = |words: [&str; 2]| words.iter().any(|word| script.contains(word));
-            has(["until ", "while ! "]) && has(["localhost", "127.0.0.1"])
+            let has_word = |wanted: &str| script.split_whitespace().any(|word| word.rsplit('/').next() == Some(wanted));
+            has(["until ", "while ! "]) && has(["localhost", "127.0.0.1"]) || has_word("sleep") && !has_word("&")
         };
-        matches!(hook.map(|hook| &hook.value), Some(Action::Exec { command }) if command.iter().filter_map(Field::known).any(loops))
-            || self.has_readiness_gate(container.workload) && self.direct_target(container).is_some()
+        let is_waiting = hook.is_some_and(|hook| match &hook.value {
+            Action::Exec { command } => command.iter().filter_map(Field::known).any(waits),
+            action => matches!(action, Action::Sleep { .. }),
+        });
+        is_waiting || self.has_readiness_gate(container.workload) && self.direct_target(container).is_some()
     }
 
     /// The container beside another one whose probes keep their pod from being Ready for so long that the other one has
