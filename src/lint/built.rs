@@ -7,6 +7,7 @@ mod help;
 mod merge;
 mod shared;
 mod variants;
+mod versions;
 
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};

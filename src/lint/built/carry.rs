@@ -7,53 +7,31 @@ use foldhash::HashMap;
 
 use super::shared::Shared;
 use super::{ASK_FOR_BUDGET, Instance};
-use crate::cluster::is_kustomization;
 use crate::compose::places::Piece;
 use crate::compose::{Remark, Rendering};
 use crate::document::Document;
 use crate::finding::{Finding, Label, Severity};
 use crate::lint::project::Found;
-use crate::lint::worlds::paths::folder_of;
 use crate::lint::worlds::world::World;
 use crate::lint::{File, Project, locate};
-use crate::model::{Body, Object, Problem, ProblemKind};
+use crate::model::{Problem, ProblemKind};
 use crate::repair::{self, Applicability, Change, Repair, Target};
 use crate::report::{Built, Root, Wish};
 use crate::source::{SourceId, Span};
 use crate::suppress::Ignore;
 use crate::yaml::{Node, Value};
 
-/// Rules about labels in selectors that change with a release.
-const OF_VERSIONS: &[&str] = &["selector-volatile-label", "service-selects-version"];
-
 /// Carries findings from the text of a world to the files.
 pub(super) struct Carrier<'w> {
     pub(in crate::lint) project: &'w Project<'w>,
     pub(in crate::lint) world: &'w World,
     /// Its files by the names of their objects, and without a name those that may be about any; made when first asked for.
-    by_name: OnceCell<HashMap<&'w str, Vec<&'w File>>>,
+    pub(super) by_name: OnceCell<HashMap<&'w str, Vec<&'w File>>>,
 }
 
 impl<'w> Carrier<'w> {
     pub(super) fn new(project: &'w Project<'w>, world: &'w World) -> Self {
         Self { project, world, by_name: OnceCell::new() }
-    }
-
-    /// The files that have an object of a name, and the kustomizations and JSON patches, in the order of their paths.
-    pub(super) fn files_about(&self, name: &str) -> Vec<&'w File> {
-        let by_name = self.by_name.get_or_init(|| {
-            let mut by_name: HashMap<&str, Vec<&File>> = HashMap::default();
-            for file in self.world.rendering.inputs.iter().filter_map(|id| self.project.file(*id)) {
-                let is_for_any = file.objects.is_empty() || is_kustomization(file.source.location());
-                let names = file.objects.iter().map(Object::name).filter(|_| !is_for_any);
-                names.chain(is_for_any.then_some("")).for_each(|name| by_name.entry(name).or_default().push(file));
-            }
-            by_name
-        });
-        let mut files: Vec<&File> = [name, ""].iter().filter_map(|name| by_name.get(name)).flatten().copied().collect();
-        files.sort_by_key(|file| file.id);
-        files.dedup_by_key(|file| file.id);
-        files
     }
 
     /// The same finding in terms of the files. `container` is the one that it is about.
@@ -93,7 +71,7 @@ impl<'w> Carrier<'w> {
                 .as_ref()
                 .filter(|_| is_here)
                 .and_then(|repair| self.repair(repair, shared.allows(self, rule.id, repair)?)),
-            severity: if is_choice || is_out_of_reach || self.is_version_of_base(rule.id, finding) {
+            severity: if is_choice || is_out_of_reach || self.is_lasting_version(rule.id, finding) {
                 Some(Severity::Info)
             } else {
                 finding.severity
@@ -203,23 +181,6 @@ impl<'w> Carrier<'w> {
             Change::Uncomment { .. } => true,
         };
         (!changes.iter().any(changes_template)).then(|| Repair { title: repair.title.clone(), applicability, changes })
-    }
-
-    /// Whether a finding is about a version that the kustomization of a base gives to a workload whose image the overlay
-    /// names: no release of one environment can change it.
-    fn is_version_of_base(&self, rule: &str, finding: &Finding) -> bool {
-        let location = |place: Span| self.project.file(self.world.origin(place).source).map(|it| it.source.location());
-        let is_own = |location: &str| self.world.folder.as_deref() == Some(folder_of(location));
-        let has_own_image = |place: Span| match locate::object_at(&self.world.file, place).map(|it| &it.body) {
-            Some(Body::Workload(workload)) => {
-                let containers = workload.template.iter().flat_map(|template| &template.spec.containers);
-                containers.filter_map(|it| location(it.image.value_place()?)).any(is_own)
-            }
-            _ => false,
-        };
-        OF_VERSIONS.contains(&rule)
-            && location(finding.span).is_some_and(|it| is_kustomization(it) && !is_own(it))
-            && finding.related.iter().map(|label| label.span).chain([finding.span]).any(has_own_image)
     }
 
     /// A new object that is called after the one at a place, by the name that this has in its file: the build gives both

@@ -2,9 +2,11 @@
 
 use std::cmp::Reverse;
 
+use foldhash::HashMap;
+
 use super::carry::Carrier;
 use super::nulls;
-use crate::cluster::NO_MINIMUM;
+use crate::cluster::{NO_MINIMUM, is_kustomization};
 use crate::compose::{Offer, Remark, SELECTOR};
 use crate::finding::Label;
 use crate::lint::{File, locate};
@@ -78,6 +80,23 @@ impl Carrier<'_> {
             let operates = || file.objects.is_empty() && file.source.path.contains(written) && has(&format!("/{key}"));
             file.objects.iter().any(writes) || operates()
         })
+    }
+
+    /// The files that have an object of a name, and the kustomizations and JSON patches, in the order of their paths.
+    fn files_about(&self, name: &str) -> Vec<&File> {
+        let by_name = self.by_name.get_or_init(|| {
+            let mut by_name: HashMap<&str, Vec<&File>> = HashMap::default();
+            for file in self.world.rendering.inputs.iter().filter_map(|id| self.project.file(*id)) {
+                let is_for_any = file.objects.is_empty() || is_kustomization(file.source.location());
+                let names = file.objects.iter().map(Object::name).filter(|_| !is_for_any);
+                names.chain(is_for_any.then_some("")).for_each(|name| by_name.entry(name).or_default().push(file));
+            }
+            by_name
+        });
+        let mut files: Vec<&File> = [name, ""].iter().filter_map(|name| by_name.get(name)).flatten().copied().collect();
+        files.sort_by_key(|file| file.id);
+        files.dedup_by_key(|file| file.id);
+        files
     }
 
     /// What to do in the template that has printed a place.
