@@ -94,7 +94,7 @@ impl Carrier<'_> {
             by_name
         });
         let mut files: Vec<&File> = [name, ""].iter().filter_map(|name| by_name.get(name)).flatten().copied().collect();
-        files.sort_by_key(|file| file.id);
+        files.sort_by_key(|file| &file.source.path);
         files.dedup_by_key(|file| file.id);
         files
     }
