@@ -7,6 +7,7 @@
 //!
 //! Nothing here reads files or starts programs: the command line runs Helm and hands over what it printed.
 
+mod absent;
 mod aligned;
 mod alike;
 mod amended;
@@ -32,6 +33,7 @@ mod values;
 mod writer;
 
 pub use self::amended::{FOLDERS_OF_VALUES, is_for_environment, patched_releases};
+pub use absent::leans_on;
 pub use alike::alike;
 pub use appsets::Repository;
 pub use compare::{Difference, Identity, differences};

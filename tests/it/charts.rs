@@ -345,6 +345,25 @@ fn a_chart_that_lies_packed_beside_its_folder_is_one() {
     assert_eq!(found(&report), "charts/api/templates/web.yaml:9 missing-prestop-delay\n");
 }
 
+#[test]
+fn own_objects_are_judged_without_charts_that_are_not_downloaded() {
+    let Some((project, write)) = begin_chart("") else { return };
+    let database = "{name: postgresql, alias: db, version: 16.x, repository: 'oci://registry.invalid/charts'}";
+    write("Chart.yaml", &format!("apiVersion: v2\nname: web\nversion: 1.0.0\ndependencies: [{database}]\n"));
+    write("values.yaml", "db: {enabled: true}\n");
+    for (template, expected) in [
+        (WEB.to_owned(), "templates/web.yaml:9 missing-prestop-delay\n"),
+        (WEB.replace("replicas: 3", "replicas: {{ .Values.db.readers }}"), ""),
+        (WEB.replace("{name: web}", "{name: {{ include \"postgresql.name\" . }} }"), ""),
+    ] {
+        write("templates/web.yaml", &template);
+        let report = report(project.path(), &["--isolated", "--select", "missing-prestop-delay,missing-pdb"]);
+        assert_eq!(found(&report), expected);
+        assert!(report["summary"]["incomplete"].to_string().contains("(postgresql): run `helm dependency build .`"));
+        assert_eq!(print(project.path(), &["--isolated", "--diff"]), b"");
+    }
+}
+
 /// A Deployment with a Service, as a chart's template, with some fields of its `spec`.
 fn served(spec: &str) -> String {
     format!(

@@ -7,6 +7,7 @@ use std::path::{Path, PathBuf};
 use super::layout::Layout;
 use super::texts::Texts;
 use crate::cli::helm::Scratch;
+use crate::cli::origins::CHART;
 use crate::compose::helm::{VALUES, mark};
 
 /// What a copy has in the place of some files.
@@ -32,7 +33,7 @@ impl Copy {
     pub(super) fn plain(layout: &Layout, instead: Instead<'_>) -> io::Result<Self> {
         let Instead { own, without, texts } = instead;
         let has_new_text = layout.templates.iter().any(|file| texts.get(file).is_some());
-        if layout.beside.is_empty() && own.is_none() && without.is_empty() && !has_new_text {
+        if !layout.gets_charts() && own.is_none() && without.is_empty() && !has_new_text {
             return Ok(Self { _scratch: None, chart: layout.folder.clone() });
         }
         let write = |from: &Path, to: &Path| {
@@ -99,13 +100,11 @@ impl Draft<'_> {
     fn lay(&self, from: &Path, to: &Path) -> io::Result<()> {
         let Self { layout, without, write } = self;
         std::fs::create_dir_all(to)?;
-        let mut has_charts = false;
         for entry in std::fs::read_dir(from)?.flatten() {
             let (path, copy) = (entry.path(), to.join(entry.file_name()));
             match entry.file_name().to_str() {
                 Some("templates") if path.is_dir() => lay_templates(&path, &copy, write)?,
                 Some("charts") if path.is_dir() => {
-                    has_charts = true;
                     std::fs::create_dir_all(&copy)?;
                     let is_packed = |inner: &DirEntry| !layout.unpacked.contains(&inner.path());
                     for inner in std::fs::read_dir(&path)?.flatten().filter(is_packed) {
@@ -114,17 +113,20 @@ impl Draft<'_> {
                     }
                 }
                 // A lock file that names what is not there stops Helm.
-                Some("Chart.lock" | "requirements.lock") if !layout.beside.is_empty() => {}
+                Some("Chart.lock" | "requirements.lock") if layout.gets_charts() => {}
                 Some("values.yaml") if without.contains(&path) => {}
                 _ => link(&path, &copy)?,
             }
         }
         if from == layout.folder {
             for (name, folder) in &layout.beside {
-                if !has_charts {
-                    std::fs::create_dir_all(to.join("charts"))?;
-                }
                 self.lay(folder, &to.join("charts").join(name))?;
+            }
+            for (number, name) in layout.absent.iter().enumerate() {
+                let folder = to.join("charts").join(format!("lameduck-absent-{number}"));
+                let recipe = serde_json::json!({"apiVersion": "v2", "name": name, "version": "0.0.0"});
+                std::fs::create_dir_all(&folder)?;
+                std::fs::write(folder.join(CHART), recipe.to_string())?;
             }
         }
         Ok(())

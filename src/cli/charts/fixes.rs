@@ -29,6 +29,7 @@ use crate::source::{SourceId, Sources};
 
 /// Why there is no fix.
 const UNPROVEN: &str = "no value or line of the chart would change just this";
+const UNRENDERED: &str = "the chart is applied with more than can be rendered here";
 
 /// What `Chart.yaml` says only to strangers.
 const OF_PUBLISHED: &[&str] = &["home:", "icon:", "maintainers:", "sources:"];
@@ -93,9 +94,12 @@ impl Plan {
             // What is not rendered cannot be compared.
             let is_open =
                 runs.iter().filter_map(|run| self.runs.get(*run).zip(titles.get(*run))).any(|(run, title)| {
-                    let is_unrendered = || renderings.iter().any(|it| it.name == *title && it.text.is_empty());
+                    let is_short = |it: &Rendering| {
+                        if it.text.is_empty() { run.layout.folder != folder } else { !it.open.is_empty() }
+                    };
+                    let is_unrendered = || renderings.iter().any(|it| it.name == *title && is_short(it));
                     let Given { is_amended, is_untried, lacks, .. } = &run.given;
-                    *is_amended || *is_untried || !lacks.is_empty() || run.layout.folder != folder && is_unrendered()
+                    *is_amended || *is_untried || !lacks.is_empty() || is_unrendered()
                 });
             let attempts = if thorough { ATTEMPTS } else { (FEW / runs.len().max(1)).min(4) };
             let attempts = if is_open { 0 } else { attempts };
@@ -112,22 +116,24 @@ impl Plan {
             };
             let diagnostics: Vec<&Diagnostic> =
                 findings.iter().filter_map(|index| report.diagnostics.get(*index)).collect();
-            findings.iter().copied().zip(workshop.fixes(&diagnostics, cache.as_ref())).collect::<Vec<_>>()
+            let why = if is_open { UNRENDERED } else { UNPROVEN };
+            let fixes = workshop.fixes(&diagnostics, cache.as_ref()).into_iter().map(|fix| fix.ok_or(why));
+            findings.iter().copied().zip(fixes).collect::<Vec<_>>()
         };
-        let fixes: Vec<(usize, Option<Fix>)> = charts.into_par_iter().flat_map_iter(repair).collect();
+        let fixes: Vec<(usize, Result<Fix, &str>)> = charts.into_par_iter().flat_map_iter(repair).collect();
         for (index, fix) in fixes {
             let Some(diagnostic) = report.diagnostics.get_mut(index) else { continue };
             let finding = &mut diagnostic.finding;
             match fix {
                 // There is nothing to read again: it is proven.
-                Some(fix) => {
+                Ok(fix) => {
                     let Fix { title, applicability, .. } = &fix;
                     let (title, applicability) = (title.clone(), *applicability);
                     finding.repair = Some(Repair { title, applicability, changes: Vec::new() });
                     finding.fix = Some(fix);
                 }
-                None if thorough => finding.by_hand = Some(UNPROVEN),
-                None => {}
+                Err(why) if thorough => finding.by_hand = Some(why),
+                Err(_) => {}
             }
         }
     }

@@ -12,7 +12,7 @@ use super::given::Given;
 use super::packed;
 use crate::cli::helm::Scratch;
 use crate::cli::origins::CHART;
-use crate::compose::helm::{FOLDERS_OF_VALUES, RELEASE, first, is_for_environment};
+use crate::compose::helm::{FOLDERS_OF_VALUES, RELEASE, first, is_for_environment, leans_on};
 use crate::source::{SourceId, Span};
 use crate::yaml::{Node, Value};
 
@@ -34,6 +34,8 @@ pub(super) struct Layout {
     tests: Vec<PathBuf>,
     /// Charts beside it that it depends on and that were not copied into it.
     pub(super) beside: Vec<(String, PathBuf)>,
+    /// Charts that it depends on and that are nowhere: empty ones stand in for them.
+    pub(super) absent: Vec<String>,
     /// Charts in it that are packed.
     packed: Vec<PathBuf>,
     /// Those of them that lie beside it now.
@@ -48,6 +50,9 @@ pub(super) struct Layout {
     pub(super) is_asked: bool,
     contents: OnceLock<[u8; 32]>,
 }
+
+/// Where charts of the first version list their dependencies.
+const REQUIREMENTS: &str = "requirements.yaml";
 
 /// How deep charts are looked for in charts.
 const DEEPEST: usize = 8;
@@ -80,6 +85,7 @@ impl Layout {
             values: Vec::new(),
             tests: Vec::new(),
             beside: Vec::new(),
+            absent: Vec::new(),
             packed: Vec::new(),
             attached: Vec::new(),
             unpacked: Vec::new(),
@@ -114,6 +120,21 @@ impl Layout {
             part.starts_with(is_word) && part.ends_with(is_word) && part.chars().all(|c| is_word(c) || c == '-')
         };
         if self.chart.len() <= LONGEST && self.chart.split('.').all(is_plain) { &self.chart } else { RELEASE }
+    }
+
+    /// The same chart without some that it depends on, if its own objects are the same then. `texts` are its templates.
+    pub(super) fn without(&self, absent: &[&str], texts: &[String]) -> Option<Self> {
+        let recipe = Recipe::read(&self.folder)?;
+        let lists = [CHART, REQUIREMENTS].map(|file| std::fs::read_to_string(self.folder.join(file)).unwrap_or_default());
+        let mut asked = recipe.dependencies.iter().filter(|one| absent.contains(&one.name.as_str()));
+        let is_needed = asked.any(|one| texts.iter().chain(&lists).any(|text| leans_on(text, &one.alias)));
+        let absent = absent.iter().map(|&name| name.to_owned()).collect();
+        (!texts.is_empty() && !is_needed).then(|| Self { absent, ..self.clone() })
+    }
+
+    /// Whether a copy of it gets charts that are not in its folder.
+    pub(super) fn gets_charts(&self) -> bool {
+        !self.beside.is_empty() || !self.absent.is_empty()
     }
 
     /// Whether there are packed charts in it.
@@ -295,8 +316,7 @@ impl Recipe {
         let text = std::fs::read_to_string(folder.join(CHART)).ok()?;
         let parsed = first(SourceId(0), &text)?;
         let root = parsed.trees.first()?.root();
-        // Charts of the first version list their dependencies in a file of its own.
-        let more = std::fs::read_to_string(folder.join("requirements.yaml")).unwrap_or_default();
+        let more = std::fs::read_to_string(folder.join(REQUIREMENTS)).unwrap_or_default();
         let more = first(SourceId(0), &more);
         let more = more.as_ref().and_then(|parsed| parsed.trees.first());
         let lists = [(root, true)].into_iter().chain(more.map(|tree| (tree.root(), false)));

@@ -73,7 +73,7 @@ impl Run<'_> {
         }
         let (mut rendering, lasts) = match self.make(&name) {
             Ok(made) => made,
-            Err(refusal) => self.refused(&name, &refusal)?,
+            Err(refusal) => self.make_in_part(&name, &refusal)?,
         };
         rendering.open.extend(self.given.lacks.iter().cloned());
         rendering.part.clone_from(&self.given.part);
@@ -107,6 +107,23 @@ impl Run<'_> {
             rendering.templates.remove(&order);
         }
         Ok((rendering, lasts))
+    }
+
+    /// What can be had of a chart that Helm refuses: its own objects, if all that it lacks are other charts.
+    fn make_in_part(&self, name: &str, refusal: &Refusal) -> Option<(Rendering, bool)> {
+        let (nothing, lasts) = self.refused(name, refusal)?;
+        let absent = if let Refusal::Said(said) = refusal { absent_in(said) } else { None };
+        let without = |absent: &str| {
+            let absent: BTreeSet<&str> = absent.split(',').map(str::trim).collect();
+            self.layout.without(&Vec::from_iter(absent), &self.templates(self.layout))
+        };
+        let Some(layout) = absent.and_then(without) else { return Some((nothing, lasts)) };
+        match (Run { layout: &layout, config: self.config.clone(), ..*self }).make(name) {
+            Ok((own, lasts)) if !own.text.is_empty() => Some((Rendering { open: nothing.open, ..own }, lasts)),
+            Ok(_) | Err(Refusal::Said(_)) => Some((nothing, lasts)),
+            Err(Refusal::Stopped) => None,
+            Err(_) => Some((nothing, false)),
+        }
     }
 
     /// What Helm prints for it.
@@ -280,7 +297,7 @@ impl Run<'_> {
 
     /// The place in a sentence of Helm's, and what is needed.
     fn locate(&self, said: &str) -> (Option<Span>, String) {
-        if let Some((_, missing)) = said.split_once("missing in charts/ directory: ") {
+        if let Some(missing) = absent_in(said) {
             let folder = if self.layout.name.is_empty() { "." } else { &self.layout.name };
             return (None, format!("{DEPENDENCIES} ({missing}): run `helm dependency build {folder}`"));
         }
@@ -295,6 +312,11 @@ impl Run<'_> {
 }
 
 const DEPENDENCIES: &str = "its dependencies";
+
+/// The charts that Helm misses, as it lists them.
+fn absent_in(said: &str) -> Option<&str> {
+    said.split_once("missing in charts/ directory: ").map(|(_, absent)| absent)
+}
 
 /// The template, the line and the words of a sentence of Helm's about a template, in one of its forms:
 ///

@@ -1,0 +1,37 @@
+//! Whether a chart's own objects can be judged without charts that it depends on.
+
+use super::amended::tells;
+
+/// Whether a text of a chart, its recipe or a template, takes something that rules look at from a dependency, which its
+/// values call `name`. The defaults of that one are then needed.
+pub fn leans_on(text: &str, name: &str) -> bool {
+    let ways = [format!(".Values.{name}"), format!(".Values \"{name}\""), format!(".Subcharts.{name}")];
+    let reads = |line: &str| ways.iter().any(|way| line.contains(way));
+    let decides = |line: &str| {
+        let key = line.split_once(':').map_or("", |(key, _)| key.trim_start_matches([' ', '-']));
+        // A variable, or the dot, may carry it anywhere.
+        let is_carried = line.contains(":=") && !line.contains("printf") || line.contains("with ");
+        tells(line) || is_carried || ["port", "targetPort", "containerPort", "number", "image"].contains(&key)
+    };
+    text.contains("import-values:") || text.lines().any(|line| reads(line) && decides(line))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::leans_on;
+
+    #[test]
+    fn only_what_rules_look_at_needs_the_dependency() {
+        for (text, leans) in [
+            ("    value: {{ .Values.db.auth.username }}", false),
+            ("{{- if .Values.db.enabled }}", false),
+            ("  replicas: {{ .Values.replicaCount }}", false),
+            ("  minAvailable: {{ .Values.db.quorum }}", true),
+            ("  - port: {{ index .Values \"db\" \"port\" }}", true),
+            ("{{- $db := .Values.db }}", true),
+            ("    import-values: [defaults]", true),
+        ] {
+            assert_eq!(leans_on(text, "db"), leans, "{text}");
+        }
+    }
+}
