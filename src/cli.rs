@@ -255,6 +255,8 @@ fn check(options: &Check) -> Result<Exit, Failure> {
             fix::Done::Printed(_) => return Ok(Exit::Failure),
             fix::Done::Left(left) => report = *left,
         }
+    } else if shows_fixes {
+        fix::promise_no_more(&mut report, &charts);
     }
 
     if !options.isolated {

@@ -115,6 +115,8 @@ pub struct Cluster<'o> {
     is_open: bool,
     /// The workloads whose number of replicas an apply leaves as it is.
     left_scales: HashSet<u32>,
+    /// Those that a comment wants to have one pod, in the files that they were built from.
+    said_sole: HashSet<u32>,
     /// What the files are for.
     purposes: Purposes,
     /// What was read from a cluster.
@@ -346,6 +348,7 @@ impl<'o> Cluster<'o> {
             relations,
             left_scales: HashSet::default(),
             is_open: false,
+            said_sole: HashSet::default(),
         }
     }
 
@@ -374,6 +377,13 @@ impl<'o> Cluster<'o> {
         let workloads = self.all.workloads.iter().copied();
         let is_left = |id: &u32| self.objects.get(*id as usize).is_some_and(|object| is_left(object));
         self.left_scales = workloads.filter(is_left).collect();
+    }
+
+    /// Says which of the places of `replicas: 1` were built from one with a comment that forbids more.
+    pub(crate) fn hear_comments(&mut self, forbids_more: impl Fn(Span) -> bool) {
+        let is_said =
+            |it: &WorkloadRef<'_>| it.replicas.set().is_some_and(|set| set.value == 1 && forbids_more(set.place()));
+        self.said_sole = self.all_workloads().filter(is_said).map(|workload| workload.id).collect();
     }
 
     /// Says which file, if any, has the GPUs cut into slices.

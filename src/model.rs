@@ -22,6 +22,7 @@ mod scaling;
 mod selector;
 mod served;
 mod service;
+mod sole;
 mod spelling;
 mod webhook;
 mod workload;
@@ -53,6 +54,7 @@ pub use service::{
     Route, Service, ServiceMonitor, ServicePort, StorageClass,
 };
 pub(crate) use service::{names_file_system, never_attaches};
+pub(crate) use sole::forbids_more;
 pub(crate) use spelling::{LASTING, typing_mistakes};
 pub use webhook::{Webhook, WebhookRule};
 pub use workload::{BlueGreen, Canary, Misplaced, Rolling, Strategy, Workload, WorkloadKind};

@@ -49,7 +49,7 @@ const BEGINNINGS: &[&str] = &[
 const BUILDERS: &[&str] = &["kustomize", "kubectl", "oc", "helm", "skaffold"];
 
 /// Programs that change manifests.
-const EDITORS: &[&str] = &["sed", "yq"];
+const EDITORS: &[&str] = &["jsonnet", "sed", "yq"];
 
 /// What builders are told to do.
 const VERBS: &[&str] = &["apply", "build", "create", "diff", "install", "kustomize", "replace", "template", "upgrade"];

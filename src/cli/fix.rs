@@ -138,6 +138,15 @@ impl Fixing<'_> {
     }
 }
 
+/// Takes those fixes out of a report that `--fix` would leave out, where charts have any. Beside Helm's time, that of the look
+/// through the repository hardly counts.
+pub(super) fn promise_no_more(report: &mut Report, charts: &Rendered<'_>) {
+    let is_of_chart = |it: &Diagnostic| it.built.as_ref().is_some_and(|built| !built.wishes.is_empty());
+    if report.diagnostics.iter().any(|it| it.finding.fix.is_some() && is_of_chart(it)) {
+        Unseen::new(charts.files()).settle(report, Applicability::Unsafe);
+    }
+}
+
 /// Says on standard error what could be fixed in files that nobody asked about.
 fn say_what_is_left(left: &[Diagnostic], least: Applicability) {
     let fixes = left.iter().filter_map(|diagnostic| diagnostic.finding.fix.as_ref());

@@ -32,7 +32,7 @@ mod unprinted;
 mod values;
 mod writer;
 
-pub use self::amended::{FOLDERS_OF_VALUES, is_for_environment, patched_releases};
+pub use self::amended::{FOLDERS_OF_VALUES, for_production, is_for_environment, patched_releases};
 pub use absent::leans_on;
 pub use alike::alike;
 pub use appsets::Repository;
@@ -42,7 +42,7 @@ pub use inline::{Inline, Set};
 pub use keys::first;
 pub use marks::{Marked, mark};
 pub use place::{Chart, Dependency, Instance, TemplateFile, VALUES, ValuesFile, place};
-pub use recipe::{is_deprecated, is_recipe, oldest_kubernetes};
+pub use recipe::{is_deprecated, is_published, is_recipe, oldest_kubernetes};
 pub use releases::{Kept, Release, Start, ValuesFrom, Way, kept, only, orders_charts, releases};
 pub use remedies::{Remedy, Wish, apart, remedies};
 pub use values::together;

@@ -1,6 +1,7 @@
 //! What rules find in what was built, at the places in the files that decided it.
 
 mod carry;
+mod defaults;
 pub(super) mod evidence;
 mod fitting;
 mod help;
@@ -25,7 +26,7 @@ use crate::compose::Rendering;
 use crate::finding::{Finding, Severity};
 use crate::join::{by_parts, in_turn};
 use crate::model::{DROPPED, Object};
-use crate::report::{Built, ObjectName, Root};
+use crate::report::{Built, ObjectName};
 use crate::rule;
 use crate::rules::RULES;
 use crate::source::{SourceId, Span};
@@ -93,7 +94,7 @@ impl Project<'_> {
         });
         leave_one_cause(&mut found);
         follow_production(&mut found, worlds);
-        prefer_orders(&mut found, worlds);
+        defaults::settle(&mut found, worlds, |id| self.file(id));
         found
     }
 
@@ -159,6 +160,7 @@ impl Project<'_> {
             project.cluster.sync_as(|_| syncs.clone());
         }
         let carriers: Vec<Carrier<'_>> = alike.iter().map(|world| Carrier::new(self, world)).collect();
+        project.cluster.hear_comments(|place| carriers.iter().any(|carrier| carrier.forbids_more(place)));
         // What a chart's values decide is anywhere in what it prints.
         if let Some(only) = only.filter(|_| !first.rendering.is_chart) {
             let is_open = |object| carriers.iter().flat_map(|it| it.files(object)).any(|file| only.contains(&file));
@@ -308,24 +310,6 @@ fn follow_production(found: &mut [Instance], worlds: &[&World]) {
         };
         if wanted.iter().any(is_wanted) {
             one.found.1.severity = Some(Severity::Info);
-        }
-    }
-}
-
-/// Where the project itself says with which values a chart is applied, the chart's own values alone are for nobody here.
-fn prefer_orders(found: &mut [Instance], worlds: &[&World]) {
-    let ordered: Vec<&str> = worlds
-        .iter()
-        .filter(|world| world.rendering.is_chart && !world.rendering.orders.is_empty())
-        .map(|world| world.rendering.name.as_str())
-        .collect();
-    let is_for_nobody = |root: &Root| {
-        ordered.iter().any(|name| name.strip_prefix(&*root.name).is_some_and(|values| values.starts_with(" with ")))
-    };
-    for Instance { found: (rule, finding), built, .. } in found {
-        let is_warning = finding.severity.unwrap_or(rule.severity) == Severity::Warning;
-        if is_warning && built.roots.iter().all(is_for_nobody) {
-            finding.severity = Some(Severity::Info);
         }
     }
 }

@@ -43,6 +43,8 @@ pub struct File {
     pub(super) oldest: Option<Version>,
     /// Whether a chart says that nobody looks after it any more.
     pub(super) is_deprecated: bool,
+    /// Whether it is the recipe of a chart that strangers install, too.
+    pub(super) is_published: bool,
     pub(super) manifests: usize,
     /// How many bytes its text has.
     length: u32,
@@ -116,6 +118,7 @@ fn read_text(id: SourceId, source: Source, text: &str, join: Join<'_>) -> (File,
     duplicates::look_below(id, text, &all, &mut file.problems);
     if helm::is_recipe(file.source.location()) {
         (file.oldest, file.is_deprecated) = (helm::oldest_kubernetes(text), helm::is_deprecated(text));
+        file.is_published = helm::is_published(text);
     }
     file.slices_gpus = classify::slices_gpus(text);
     file.note_outdated(text);
@@ -182,6 +185,7 @@ impl File {
             releases: Vec::new(),
             oldest: None,
             is_deprecated: false,
+            is_published: false,
             manifests: 0,
             length: 0,
             trouble: None,

@@ -476,7 +476,11 @@ pub(super) fn run(
         for rule in rules {
             (rule.check)(cluster, &mut found);
             findings.extend(found.drain(..).map(|mut finding| {
-                if finding.repair.as_ref().is_some_and(|repair| !cluster.bears(repair)) {
+                if finding
+                    .repair
+                    .as_ref()
+                    .is_some_and(|it| !cluster.bears(it) || added::is_unasked(cluster, config, rule, &finding))
+                {
                     finding.repair = None;
                 }
                 weigh::weigh(cluster, rule, &mut finding, elsewhere);

@@ -16,6 +16,8 @@ pub struct Workload {
     pub spec: Option<Spanned<()>>,
     /// `spec.replicas`
     pub replicas: Field<i64>,
+    /// Whether a comment there says that there may be one pod only.
+    pub is_sole: bool,
     /// `spec.selector`
     pub selector: Option<Selector>,
     /// `spec.strategy`, or `spec.updateStrategy` where the kind has that.

@@ -230,6 +230,11 @@ impl<'t> Node<'t> {
         Span::new(self.tree.source, data.start, data.end)
     }
 
+    /// The text that its places are in.
+    pub(crate) fn whole_text(self) -> &'t str {
+        self.tree.text
+    }
+
     /// The text it is written as, quotes and indicators included.
     pub fn text(self) -> &'t str {
         let data = self.data();

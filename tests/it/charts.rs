@@ -364,6 +364,67 @@ fn own_objects_are_judged_without_charts_that_are_not_downloaded() {
     }
 }
 
+#[test]
+fn values_for_production_count_by_their_name() {
+    let Some((project, write)) = begin_chart("") else { return };
+    write("templates/web.yaml", &served("  replicas: 3\n  strategy: {type: {{ required \"type\" .Values.type }} }\n"));
+    let with = |own: &str, production: &str| {
+        write("values.yaml", &format!("type: {own}\n"));
+        write("values-prod.yaml", &format!("type: {production}\n"));
+        severities(&project, "recreate-downtime")
+    };
+    assert_eq!(with("RollingUpdate", "Recreate"), ["error"]);
+    assert_eq!(with("Recreate", "Recreate"), ["error"]);
+    assert_eq!(with("Recreate", "RollingUpdate"), ["info"], "nobody installs its own values");
+    assert_eq!(with("Recreate", "null"), ["error"], "Helm refuses these");
+    assert_eq!(report(project.path(), &["--isolated"])["summary"]["incomplete"], Value::Array(Vec::new()));
+    write("Chart.yaml", "apiVersion: v2\nname: web\nversion: 1.0.0\nhome: https://shop.net\n");
+    assert_eq!(with("Recreate", "RollingUpdate"), ["error"], "strangers do");
+    write("values-common.yaml", "type: RollingUpdate\n");
+    assert_eq!(with("RollingUpdate", "Recreate"), [""; 0], "there are layers");
+}
+
+#[test]
+fn templates_may_lie_in_another_folder_of_that_name() {
+    let Some((project, write)) = begin_chart("") else { return };
+    std::fs::create_dir_all(project.path().join("templates/web/templates")).unwrap();
+    write("templates/web/templates/all.yaml", WEB);
+    let report = report(project.path(), &["--isolated", "--select", "missing-prestop-delay"]);
+    assert_eq!(found(&report), "templates/web/templates/all.yaml:9 missing-prestop-delay\n");
+}
+
+#[test]
+fn both_places_of_a_repeated_key_are_in_the_template() {
+    let Some((project, write)) = begin_chart("") else { return };
+    write("templates/web.yaml", &served("  paused: false\n  replicas: {{ 3 }}\n  replicas: 2\n"));
+    let report = report(project.path(), &["--isolated", "--select", "duplicate-key"]);
+    let found = &report["diagnostics"][0];
+    assert_eq!([&found["related"][0]["line"], &found["line"]], [11, 12]);
+}
+
+#[test]
+fn a_comment_in_the_values_forbids_a_second_pod() {
+    let Some((project, write)) = begin_chart("") else { return };
+    write("templates/web.yaml", &served("  replicas: {{ .Values.pods }}\n"));
+    for (values, is_fixed) in [("pods: 1\n", true), ("# Do not scale: it sends the invoices.\npods: 1\n", false)] {
+        write("values.yaml", values);
+        let diff = print(project.path(), &["--isolated", "--diff", "--unsafe-fixes", "--select", "single-replica"]);
+        assert_eq!(!diff.is_empty(), is_fixed, "{values}");
+    }
+}
+
+#[test]
+fn a_report_promises_no_fix_that_would_be_left_out() {
+    let Some((project, write)) = begin_chart("web") else { return };
+    write("lameduck.yaml", "");
+    write("web/templates/web.yaml", WEB);
+    let has_fix =
+        || report(project.path(), &["--select", "missing-prestop-delay"])["diagnostics"][0]["fix"].is_object();
+    assert!(has_fix());
+    write("deploy.sh", "helm upgrade web ./web --set terminationGracePeriodSeconds=5\n");
+    assert!(!has_fix());
+}
+
 /// A Deployment with a Service, as a chart's template, with some fields of its `spec`.
 fn served(spec: &str) -> String {
     format!(
@@ -668,10 +729,10 @@ fn no_fix_breaks_values_that_nothing_names() {
     write("templates/web.yaml", &web_with(HOOK));
     write("values.yaml", "lifecycle: {}\n");
     assert!(diff(chart.path(), "missing-prestop-delay").contains("seconds: 10"));
-    write("values-prod.yaml", "lifecycle: {preStop: {exec: {command: [sleep, \"15\"]}}}\n");
+    write("values-eu.yaml", "lifecycle: {preStop: {exec: {command: [sleep, \"15\"]}}}\n");
     assert_eq!(diff(chart.path(), "missing-prestop-delay"), "", "production would have two handlers");
     let report = String::from_utf8(print(chart.path(), &["--isolated"])).unwrap();
-    assert!(report.contains("1 file of values that nothing here applies, such as values-prod.yaml"), "{report}");
+    assert!(report.contains("1 file of values that nothing here applies, such as values-eu.yaml"), "{report}");
 }
 
 #[test]

@@ -67,7 +67,9 @@ impl Copy {
             // `NOTES.txt` is no manifest.
             let Some((number, name, text)) = file else { return Ok(true) };
             let Some(Some(marked)) = marked.get(number) else { return Ok(false) };
-            let templates = to.ancestors().find(|folder| folder.ends_with("templates")).unwrap_or(to);
+            // A folder in it may have the same name.
+            let is_top = |folder: &Path| folder.ends_with("templates") && folder.with_file_name(CHART).is_file();
+            let templates = from.ancestors().position(is_top).and_then(|up| to.ancestors().nth(up)).unwrap_or(to);
             let is_partial = from.file_name().is_some_and(|name| name.to_string_lossy().starts_with('_'));
             if is_partial {
                 std::fs::write(to, text)?;

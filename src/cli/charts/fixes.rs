@@ -20,7 +20,7 @@ use super::run::Run;
 use super::{Plan, Planned, Texts};
 use crate::cli::helm::{Helm, Refusal};
 use crate::cli::origins::CHART;
-use crate::compose::Rendering;
+use crate::compose::{Rendering, helm};
 use crate::finding::{Edit, Fix};
 use crate::fix;
 use crate::repair::{Applicability, Repair};
@@ -30,9 +30,6 @@ use crate::source::{SourceId, Sources};
 /// Why there is no fix.
 const UNPROVEN: &str = "no value or line of the chart would change just this";
 const UNRENDERED: &str = "the chart is applied with more than can be rendered here";
-
-/// What `Chart.yaml` says only to strangers.
-const OF_PUBLISHED: &[&str] = &["home:", "icon:", "maintainers:", "sources:"];
 
 /// How often the renderings of a chart are made again for its repairs.
 const ATTEMPTS: usize = 16;
@@ -236,10 +233,8 @@ impl Workshop<'_> {
         let Some(file) = self.sources.get(edit.span.source).map(|source| Path::new(source.location())) else {
             return false;
         };
-        let is_published = |folder: &Path| {
-            let recipe = self.plan.texts.read(&folder.join(CHART)).unwrap_or_default();
-            recipe.lines().any(|line| OF_PUBLISHED.iter().any(|key| line.starts_with(key)))
-        };
+        let is_published =
+            |folder: &Path| self.plan.texts.read(&folder.join(CHART)).is_ok_and(|it| helm::is_published(&it));
         let has_it = |folder: &&Path| file == folder.join("values.yaml") || file.starts_with(folder.join("templates"));
         edit.text.contains("preStop") && file.ancestors().find(has_it).is_some_and(is_published)
     }

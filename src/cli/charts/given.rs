@@ -32,6 +32,8 @@ pub(super) struct Given {
     pub(super) order: Option<Order>,
     /// Whether somebody here installs the chart with these values and no others.
     pub(super) is_installed: bool,
+    /// Whether only the name of a file says so. If Helm refuses it, it needs others that nobody here knows.
+    pub(super) is_guess: bool,
     /// Values that nobody here knows.
     pub(super) lacks: Vec<Open>,
     /// Whether it is changed in a way that may matter, by one of these.
@@ -179,6 +181,13 @@ pub(super) fn all<'f>(
             Ok((layout, given)) => add(layout, given, false),
             Err(Some(failure)) => terminal::warn(&failure),
             Err(None) => {}
+        }
+    }
+    for layout in layouts.iter().filter(|layout| layout.is_asked) {
+        let Some(file) = layout.production().filter(|file| ids.contains_key(file)) else { continue };
+        let is_told = |given: &Given| given.order.is_some() || given.files.contains(&file);
+        if !all.iter().any(|(other, given)| other.folder == layout.folder && is_told(given)) {
+            all.push((Arc::clone(layout), Given { files: vec![file], is_guess: true, ..Given::default() }));
         }
     }
     (all, unknown)

@@ -12,7 +12,7 @@ use super::given::Given;
 use super::packed;
 use crate::cli::helm::Scratch;
 use crate::cli::origins::CHART;
-use crate::compose::helm::{FOLDERS_OF_VALUES, RELEASE, first, is_for_environment, leans_on};
+use crate::compose::helm::{FOLDERS_OF_VALUES, RELEASE, first, for_production, is_for_environment, leans_on};
 use crate::source::{SourceId, Span};
 use crate::yaml::{Node, Value};
 
@@ -125,7 +125,8 @@ impl Layout {
     /// The same chart without some that it depends on, if its own objects are the same then. `texts` are its templates.
     pub(super) fn without(&self, absent: &[&str], texts: &[String]) -> Option<Self> {
         let recipe = Recipe::read(&self.folder)?;
-        let lists = [CHART, REQUIREMENTS].map(|file| std::fs::read_to_string(self.folder.join(file)).unwrap_or_default());
+        let lists =
+            [CHART, REQUIREMENTS].map(|file| std::fs::read_to_string(self.folder.join(file)).unwrap_or_default());
         let mut asked = recipe.dependencies.iter().filter(|one| absent.contains(&one.name.as_str()));
         let is_needed = asked.any(|one| texts.iter().chain(&lists).any(|text| leans_on(text, &one.alias)));
         let absent = absent.iter().map(|&name| name.to_owned()).collect();
@@ -257,6 +258,14 @@ impl Layout {
             file.strip_prefix(&self.folder).is_ok_and(|path| is_for_environment(&crate::cli::paths::slashes(path)))
         };
         files.filter(is_one).collect()
+    }
+
+    /// The one of these that is called after production.
+    pub(super) fn production(&self) -> Option<PathBuf> {
+        let inside =
+            |file: &PathBuf| Some(crate::cli::paths::slashes(file.strip_prefix(&self.folder).ok()?).into_owned());
+        let paths: Vec<String> = self.environments().iter().filter_map(inside).collect();
+        for_production(&paths).map(|path| self.folder.join(path))
     }
 
     /// The file that Helm calls `web/charts/api/templates/a.yaml`.

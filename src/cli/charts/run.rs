@@ -75,6 +75,9 @@ impl Run<'_> {
             Ok(made) => made,
             Err(refusal) => self.make_in_part(&name, &refusal)?,
         };
+        if self.given.is_guess && rendering.inputs.is_empty() {
+            rendering.open.clear();
+        }
         rendering.open.extend(self.given.lacks.iter().cloned());
         rendering.part.clone_from(&self.given.part);
         (rendering.awaits_values, rendering.is_amended) = (awaits_values, is_amended);
@@ -263,7 +266,10 @@ impl Run<'_> {
             all.add(file.as_os_str().as_encoded_bytes());
             all.add(text);
         }
-        all.add([self.given.own.is_some(), self.given.part.is_some(), self.given.is_shown].map(u8::from));
+        all.add(
+            [self.given.own.is_some(), self.given.part.is_some(), self.given.is_shown, self.given.is_guess]
+                .map(u8::from),
+        );
         all.add(format!("{:?}", self.given.inline()));
         for file in self.given.texts() {
             all.add(file.text);

@@ -1,7 +1,7 @@
 //! Files that change what reaches a cluster and that no build here reads, so that no fix was tried together with them:
 //! values that Terraform or `--set` gives a chart, patches in templates, policies that make budgets.
 //!
-//! To find them takes a walk through the whole repository, for which only `--fix` and `--diff` have the time.
+//! To find them takes a walk through the whole repository, for which not every report has the time.
 
 mod terraform;
 

@@ -201,9 +201,10 @@ impl Server<'_> {
         let Some(running) = self.renderer.running.take_if(is_wanted) else { return };
         self.renderer.complaints.clear();
         self.open.values_mut().for_each(|document| document.stale = true);
-        let is_nothing = |rendering: &Rendering| rendering.text.is_empty() && !rendering.open.is_empty();
+        let is_nothing = rendered.renderings.iter().all(|rendering| rendering.text.is_empty())
+            && rendered.renderings.iter().any(|rendering| !rendering.open.is_empty());
         let is_typed = !running.due.all && running.due.files.iter().any(|path| self.open.contains_key(path));
-        if is_typed && !rendered.renderings.is_empty() && rendered.renderings.iter().all(is_nothing) {
+        if is_typed && is_nothing {
             self.hold(running, &rendered.renderings);
             return;
         }

@@ -20,6 +20,10 @@ const OF_STORES: &[i64] =
 /// What their ports are called, whatever their numbers.
 const PORTS_OF_STORES: &[&str] = &["amqp", "memcached", "mongodb", "mqtt", "mysql", "postgres", "postgresql", "redis"];
 
+/// What their programs are called, in whatever image.
+const SERVERS_OF_DATA: &[&str] =
+    &["mariadbd", "memcached", "mongod", "mysqld", "postgres", "redis-server", "valkey-server"];
+
 /// What programs are called that start work when it is due.
 const CLOCKS: &[&str] = &["scheduler", "cron", "crond", "singleton"];
 
@@ -113,8 +117,14 @@ impl Cluster<'_> {
                 workload.object.name().split('-').skip(1).any(|word| word == "bot") || workload.object.name() == "bot";
             is_bot.then(|| (workload.object.title(), "each of its pods may answer every message"))
         };
+        let said = || {
+            let one = workload.replicas.set().filter(|replicas| replicas.value == 1)?;
+            (workload.is_sole || self.said_sole.contains(&workload.id))
+                .then(|| (one.place(), "a comment wants one pod only"))
+        };
         self.containers(workload)
             .find_map(sign_in)
+            .or_else(said)
             .or_else(address)
             .or_else(device)
             .or_else(network)
@@ -243,7 +253,12 @@ fn state_in(container: ContainerRef<'_>) -> Option<(Span, &'static str)> {
         return Some((variable.place, OWN_DATA));
     }
     let mut flags = words().filter(|word| word.starts_with('-')).filter_map(|flag| flag.split('=').next());
-    if flags.any(names_data) || own.image().is_some_and(|image| is_called_database(Image::parse(image).name)) {
+    let starts_store =
+        words().next().and_then(|it| it.rsplit('/').next()).is_some_and(|it| SERVERS_OF_DATA.contains(&it));
+    if starts_store
+        || flags.any(names_data)
+        || own.image().is_some_and(|image| is_called_database(Image::parse(image).name))
+    {
         return Some((container.title(), OWN_DATA));
     }
     let port = own.ports.iter().find(|port| {

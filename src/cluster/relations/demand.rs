@@ -99,15 +99,19 @@ pub(in crate::cluster) struct Care {
     pub(in crate::cluster) guards_most: bool,
     /// Whether most have a hook before their stop.
     pub(in crate::cluster) delays_most: bool,
+    /// Whether most of several are switched off.
+    pub(in crate::cluster) parks_most: bool,
 }
 
 impl Care {
     pub(in crate::cluster) fn of<'o>(objects: impl Iterator<Item = &'o Object>) -> Self {
         let (mut all, mut delayed, mut budgets) = (HashSet::default(), HashSet::default(), HashSet::default());
+        let mut parked = HashSet::default();
         for object in objects {
             match &object.body {
                 Body::Workload(workload) if is_complete(workload) => {
                     all.insert(object.name());
+                    parked.extend((workload.replicas.known() == Some(&0)).then(|| object.name()));
                     let containers = workload.template.iter().flat_map(|template| &template.spec.containers);
                     if containers.filter_map(|it| it.lifecycle.as_ref()).any(|it| it.pre_stop.is_some()) {
                         delayed.insert(object.name());
@@ -120,7 +124,9 @@ impl Care {
             }
         }
         let are_most = |some: &HashSet<&str>| some.len() * 2 > all.len();
-        Self { has_several: all.len() >= SEVERAL, guards_most: are_most(&budgets), delays_most: are_most(&delayed) }
+        let has_several = all.len() >= SEVERAL;
+        let parks_most = has_several && are_most(&parked);
+        Self { has_several, guards_most: are_most(&budgets), delays_most: are_most(&delayed), parks_most }
     }
 
     /// The same for a part of a project.
@@ -129,6 +135,7 @@ impl Care {
             has_several: self.has_several || project.has_several,
             guards_most: self.guards_most || project.guards_most,
             delays_most: self.delays_most || project.delays_most,
+            parks_most: self.parks_most || project.parks_most,
         }
     }
 }

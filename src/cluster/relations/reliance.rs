@@ -75,6 +75,17 @@ impl Cluster<'_> {
         }
     }
 
+    /// Whether a budget is all that asks for a second pod of a workload. That does not say that two may run: what has to be
+    /// alone is often guarded by one.
+    pub(crate) fn is_only_guarded(&self, subject: Subject) -> bool {
+        let Some(workload) = subject.object().and_then(|id| self.workload(id)) else { return false };
+        let is_spread = |spec: &PodSpec| !spec.spread.is_empty() || !spec.affinity.anti_required.is_empty();
+        self.budgets_of(workload).next().is_some()
+            && !self.template_of(workload).is_some_and(|template| is_spread(&template.spec))
+            && !self.elects_leader(workload)
+            && self.sign_of_overlay(workload).is_none()
+    }
+
     /// The way by which clients from outside come to a workload in production, which any drain may stop.
     pub fn public_way_to(&self, subject: Subject) -> Option<Reliance> {
         let workload = self.workload(subject.object()?)?;
@@ -124,6 +135,11 @@ impl Cluster<'_> {
     /// The same for hooks that run before a stop.
     pub fn delays_most(&self) -> bool {
         self.care.delays_most
+    }
+
+    /// Whether the owner of a project has switched most of its workloads off, so that one more is no mistake.
+    pub fn parks_most(&self) -> bool {
+        self.care.parks_most
     }
 
     /// What a finding is about, if that is a workload that is there for its own sake: something elsewhere may say that

@@ -35,6 +35,18 @@ pub fn is_for_environment(path: &str) -> bool {
     }
 }
 
+/// Of such files, the one that has all values for production. None where others are called as layers below it.
+pub fn for_production(paths: &[String]) -> Option<&String> {
+    fn words(path: &str) -> impl Iterator<Item = &str> {
+        path.split(['-', '_', '.', '/'])
+            .filter(|word| !FOLDERS_OF_VALUES.contains(word) && !["yaml", "yml"].contains(word))
+    }
+    let is_layer =
+        |path: &String| words(path).any(|word| ["base", "common", "default", "global", "shared"].contains(&word));
+    let is_it = |path: &&String| ["prd", "prod", "production"].iter().any(|name| words(path).eq([*name]));
+    paths.iter().find(is_it).filter(|_| !paths.iter().any(is_layer))
+}
+
 /// Where charts keep such files.
 pub const FOLDERS_OF_VALUES: &[&str] = &["values", "env", "envs", "environments"];
 

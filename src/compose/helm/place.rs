@@ -152,7 +152,9 @@ pub fn place(name: &str, plain: &str, marked: &[Instance], chart: &Chart<'_>, wa
                 moved(place.start)..moved(place.end - to_u32(blank))
             })
         };
-        let writer = Writer { wanted: wanted.iter().filter_map(moved).collect(), ..writer };
+        let mut lost: Vec<Span> = parsed.trees.iter().flat_map(yaml::Tree::duplicates).map(|it| it.first).collect();
+        lost.sort_unstable();
+        let writer = Writer { wanted: wanted.iter().filter_map(moved).collect(), lost, ..writer };
         for tree in &parsed.trees {
             writer.node(tree.root(), &mut Vec::new(), &mut rendering);
         }
@@ -208,9 +210,10 @@ impl Chart<'_> {
 
     /// The place of what a template without marks printed, such as one in a packed chart: where that chart is asked for.
     pub(super) fn whole(&self, path: &str) -> Option<Span> {
-        let (below, name) = (chart_of(path), template_of(path));
-        let is_it = |file: &&TemplateFile<'_>| file.below == below && template_of(&file.path) == name;
-        let template = self.templates.iter().find(is_it).and_then(|file| file.source);
+        let (below, name) = (chart_of(path), format!("/templates/{}", template_of(path)));
+        let is_it = |file: &&TemplateFile<'_>| file.below == below && file.path.ends_with(&name);
+        let template =
+            self.templates.iter().filter(is_it).min_by_key(|file| file.path.len()).and_then(|file| file.source);
         let template = template.map(|source| Span::new(source, 0, 0));
         template.or_else(|| self.asks_for(&below)).or_else(|| self.recipe.map(|recipe| Span::new(recipe, 0, 0)))
     }
@@ -224,7 +227,7 @@ fn chart_of(path: &str) -> Vec<String> {
 
 /// Of `web/charts/api/templates/a.yaml`, what the chart itself calls it.
 pub(super) fn template_of(path: &str) -> &str {
-    path.rsplit_once("/templates/").map_or(path, |(_, file)| file)
+    path.split_once("/templates/").map_or(path, |(_, file)| file)
 }
 
 fn values_of(instance: &Instance) -> Option<(Vec<String>, serde_json::Value)> {
@@ -268,7 +271,7 @@ impl<'t> Placer<'t> {
         let aligned = Aligned::new(document, trace, used.entry(*path).or_insert(0))?;
         let below = chart_of(path);
         let values = self.values.get(&below);
-        Some(Writer { placer: self, trace, aligned, start, below, values, wanted: Vec::new() })
+        Some(Writer { placer: self, trace, aligned, start, below, values, wanted: Vec::new(), lost: Vec::new() })
     }
 }
 

@@ -21,6 +21,11 @@ pub fn is_deprecated(recipe: &str) -> bool {
     recipe.lines().any(|line| line.strip_prefix("deprecated:").is_some_and(|value| value.trim() == "true"))
 }
 
+/// Whether a chart is for strangers, too: its recipe says what only they need to be told.
+pub fn is_published(recipe: &str) -> bool {
+    recipe.lines().any(|line| ["home:", "icon:", "maintainers:", "sources:"].iter().any(|key| line.starts_with(key)))
+}
+
 /// Where `>=1.25.0-0 <1.31`, `^1.25`, `1.25 - 1.30` and the like begin.
 fn lower_end(range: &str) -> Option<Version> {
     let range = range.replace("> ", ">").replace("= ", "=").replace("< ", "<");

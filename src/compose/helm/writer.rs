@@ -26,6 +26,8 @@ pub(super) struct Writer<'a, 't> {
     pub(super) values: Option<&'a serde_json::Value>,
     /// Places that somebody will ask about.
     pub(super) wanted: Vec<Range<u32>>,
+    /// The keys that a later one replaces, in their order: they are in no mapping.
+    pub(super) lost: Vec<Span>,
 }
 
 /// Deeper values have the place of what is around them.
@@ -40,6 +42,10 @@ impl Writer<'_, '_> {
         let span = node.text_span();
         for entry in node.entries() {
             let key = entry.key_span;
+            let done = out.places.pieces().last().map_or(0, |last| last.end);
+            let lost = self.lost.iter().skip(self.lost.partition_point(|lost| lost.start < done));
+            lost.take_while(|lost| lost.start < key.start)
+                .for_each(|lost| self.push(lost.start..lost.end, &[], None, out));
             path.push((key.start as usize, At::Key(entry.key.to_owned())));
             self.push(key.start..key.end, path, None, out);
             self.node(entry.value, path, out);

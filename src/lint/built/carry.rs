@@ -123,6 +123,15 @@ impl<'w> Carrier<'w> {
         rule.id == "update-strategy-rejected" && self.world.rendering.problems.iter().any(leaves_it)
     }
 
+    /// Whether a comment forbids a second pod where a number of replicas was decided.
+    pub(super) fn forbids_more(&self, replicas: Span) -> bool {
+        let keys = self.remarks(replicas).filter(|remark| remark.is_key()).map(|remark| remark.place);
+        keys.chain([self.world.origin(replicas)]).any(|place| {
+            let text = self.project.file(place.source).and_then(File::whole_text);
+            text.is_some_and(|text| crate::model::forbids_more(text, place.start))
+        })
+    }
+
     /// The files that decided something of an object.
     pub(super) fn files(&self, object: Span) -> impl Iterator<Item = SourceId> {
         let pieces = self.world.rendering.places.pieces();

@@ -2,11 +2,15 @@
 
 use super::Group;
 use super::silence::config_of;
-use crate::finding::Severity;
+use super::weigh::SEVERAL;
+use crate::cluster::Cluster;
+use crate::config::Config;
+use crate::finding::{Finding, Severity};
 use crate::report::Diagnostic;
+use crate::rule::Rule;
 
 /// The rules with such fixes that nearly every workload breaks.
-const ADDING: &[&str] = &["missing-pdb", "single-replica"];
+const ADDING: &[&str] = &["missing-pdb", SEVERAL];
 
 /// Takes these fixes from infos, unless their rule is selected by its name: the usual report does not show them.
 pub(super) fn keep_wanted(diagnostics: &mut [Diagnostic], groups: &[Group]) {
@@ -18,4 +22,9 @@ pub(super) fn keep_wanted(diagnostics: &mut [Diagnostic], groups: &[Group]) {
         diagnostic.finding.repair = None;
         diagnostic.built.iter_mut().for_each(|built| built.wishes.clear());
     }
+}
+
+/// Whether a fix adds a pod for which nothing asks but a budget, and nobody by the name of its rule.
+pub(super) fn is_unasked(cluster: &Cluster, config: &Config, rule: &Rule, finding: &Finding) -> bool {
+    rule.id == SEVERAL && !config.names(rule) && cluster.is_only_guarded(finding.subject)
 }

@@ -107,7 +107,7 @@ fn told(cluster: &Cluster, finding: &Finding, elsewhere: Elsewhere<'_>) -> Optio
 }
 
 /// The rule that asks for more than one pod, where its owner has written one.
-const SEVERAL: &str = "single-replica";
+pub(super) const SEVERAL: &str = "single-replica";
 
 /// Rules whose fixes start a second pod.
 const ADD_A_POD: &[&str] = &["autoscaler-floor", SEVERAL];

@@ -12,7 +12,7 @@ use crate::model::fields::{
     STATEFUL_SET, STATEFUL_SET_ROLLING, STATEFUL_SET_STRATEGY,
 };
 use crate::model::{
-    BlueGreen, Canary, Field, Metadata, PodTemplate, Rolling, Strategy, Volume, Workload, WorkloadKind,
+    BlueGreen, Canary, Field, Metadata, PodTemplate, Rolling, Strategy, Volume, Workload, WorkloadKind, forbids_more,
 };
 
 /// The names of a kind's spec.
@@ -59,6 +59,7 @@ pub(super) fn workload(kind: WorkloadKind, object: &Fields<'_, '_>, metadata: &M
         kind,
         spec: Some(spec.place()),
         replicas: spec.int("replicas"),
+        is_sole: spec.get("replicas").is_some_and(|it| forbids_more(it.node.whole_text(), it.key.start)),
         selector: match kind {
             WorkloadKind::ReplicationController | WorkloadKind::DeploymentConfig => plain_selector(&spec, "selector"),
             _ => selector(job.as_ref().unwrap_or(&spec), "selector"),
@@ -135,6 +136,7 @@ fn empty(kind: WorkloadKind) -> Workload {
         kind,
         spec: None,
         replicas: Field::Absent,
+        is_sole: false,
         selector: None,
         strategy: Strategy::default(),
         template: None,

@@ -1,0 +1,46 @@
+//! Where a project applies a chart with other values, the chart's own values alone are for nobody there.
+
+use foldhash::HashMap;
+
+use super::Instance;
+use crate::cluster::{Purpose, is_for_users};
+use crate::compose::Rendering;
+use crate::compose::helm::is_recipe;
+use crate::finding::Severity;
+use crate::lint::File;
+use crate::lint::worlds::world::World;
+use crate::source::SourceId;
+
+/// Makes infos of what is only found with these. Errors stay where somebody may still install it so.
+pub(super) fn settle<'f>(found: &mut [Instance], worlds: &[&World], file: impl Fn(SourceId) -> Option<&'f File>) {
+    let mut by_recipe: HashMap<SourceId, Vec<&Rendering>> = HashMap::default();
+    let counts = |it: &&&World| it.rendering.is_chart || Purpose::of(&it.file.source) == Purpose::Use;
+    for World { rendering, .. } in worlds.iter().filter(counts) {
+        let recipes =
+            rendering.templates.iter().filter(|id| file(**id).is_some_and(|it| is_recipe(it.source.location())));
+        recipes.for_each(|recipe| by_recipe.entry(*recipe).or_default().push(rendering));
+    }
+    // Up to which severity findings are for nobody, by the names of the charts.
+    let mut idle: HashMap<&str, Severity> = HashMap::default();
+    for (recipe, all) in &by_recipe {
+        let Some(plain) = all.iter().find(|it| it.is_chart && values_of(it).is_none()) else { continue };
+        let is_own = plain.awaits_values && file(*recipe).is_some_and(|recipe| !recipe.is_published);
+        let is_applied = |it: &&Rendering| !it.is_chart || !it.is_amended && values_of(it).is_some_and(is_for_users);
+        if is_own && all.iter().any(is_applied) {
+            idle.insert(&plain.name, Severity::Error);
+        } else if all.iter().any(|it| values_of(it).is_some() && !it.orders.is_empty()) {
+            idle.insert(&plain.name, Severity::Warning);
+        }
+    }
+    for Instance { found: (rule, finding), built, .. } in found {
+        let severity = finding.severity.unwrap_or(rule.severity);
+        if built.roots.iter().all(|root| idle.get(&*root.name).is_some_and(|most| severity <= *most)) {
+            finding.severity = Some(Severity::Info);
+        }
+    }
+}
+
+/// What the values are called that a chart is rendered with, besides its own.
+fn values_of(rendering: &Rendering) -> Option<&str> {
+    rendering.name.split_once(" with ").map(|(_, values)| values)
+}
