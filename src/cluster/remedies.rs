@@ -191,6 +191,13 @@ impl Cluster<'_> {
         if self.has_canary(workload.object, workload.object.name()) {
             return (format!("{help} as Flagger labels those that serve, with `{PRIMARY}` behind the name"), None);
         }
+        let mut selected = workload.body.selector.iter().flat_map(|it| self.neighbours_selected(workload.object, it));
+        if let Some((job, ..)) = selected.find(|(other, ..)| other.is_job()) {
+            return (
+                format!("{help}, by a label that those of {} lack: with them it allows no eviction", job.title()),
+                None,
+            );
+        }
         // While an evicted pod has nowhere to start, its budget lets no other one go.
         match self.tie_of(workload) {
             None => (format!("{help}, unless there is only one node"), self.new_budget(workload, &amount)),

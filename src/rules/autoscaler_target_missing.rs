@@ -6,7 +6,11 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
     for autoscaler in cluster.autoscalers() {
         let Some(missed) = cluster.missed_target(autoscaler) else { continue };
         let title = autoscaler.title();
-        let finding = match missed {
+        let obstacle = match missed {
+            MissedTarget::Name(_, meant) | MissedTarget::Namespace(meant) => cluster.may_run_twice(meant).obstacle(),
+            MissedTarget::Group(..) => None,
+        };
+        let mut finding = match missed {
             MissedTarget::Group(target, kind) => {
                 let why = match target.api_version.known() {
                     Some(version) => format!("`{version}` has no {kind}"),
@@ -52,6 +56,10 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
                     .help(format!("write {}", lines.join(" and ")))
             }
         };
+        if let Some(obstacle) = obstacle.filter(|it| it.harms() && autoscaler.max.known() != Some(&1)) {
+            finding.help = finding.help.map(|help| format!("delete it; or, {}, {help}", obstacle.condition()));
+            finding = finding.because(obstacle.place, obstacle.why).repair(None);
+        }
         out.push(finding.about(autoscaler.subject()));
     }
 }

@@ -57,7 +57,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
             finding = finding
                 .because(container.hook_place().unwrap_or_else(|| container.title()), because)
                 .about(container.subject());
-            finding.timeline = cluster.timeline(container);
+            finding.timeline = cluster.timeline(container).filter(|_| outlasts.is_none());
         }
         // What a version of Dapr does is known; the others depend on how they were installed.
         let is_certain = drain.mesh == Mesh::Dapr || drain.is_regular || drain.misplaced && drain.until.is_none();

@@ -15,7 +15,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
             _ if may_pass => "; on Alpine, npm 10.8 and later pass the signal on to a script that is a single command",
             _ => "",
         };
-        let mut finding = Finding::at(
+        let finding = Finding::at(
             place,
             format!(
                 "container `{}` runs its program through `{}`: {manager} takes SIGTERM for itself, and the program is killed in the middle of its requests",
@@ -29,7 +29,6 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         })
         .help(format!("start the program itself, by the command behind the script's name in `package.json`, such as `{field}: [node, server.js]`{unless}"))
         .about(container.subject());
-        finding.timeline = cluster.timeline(container);
         out.push(if may_pass || container.only_has_metrics() { finding.severity(Severity::Info) } else { finding });
     }
 }

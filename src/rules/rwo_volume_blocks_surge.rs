@@ -20,7 +20,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
             let Need::Claim(held) = obstacle.need else { continue };
             if held.by_pod || !cluster.is_kept_on_one_node(workload) {
                 let finding = report(cluster, workload, pods, held, by_scale.is_some());
-                out.push(match by_scale {
+                out.push(match scaled {
                     Some((most, place)) => finding.because(place, format!("it may ask for {}", count(most, "pod"))),
                     None => finding,
                 });

@@ -27,6 +27,9 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
             let help = "remove `replicas`, or set it to the autoscaler's minimum";
             match cluster.may_run_twice(workload).obstacle() {
                 Some(obstacle) => finding.help(format!("{}, {help}", obstacle.condition())),
+                None if cluster.parks_most() => {
+                    finding.help(format!("to switch it on, {help}")).severity(Severity::Info)
+                }
                 None => {
                     finding.help(help).repair(workload.remove_from_spec(Repair::risky("remove `replicas`"), "replicas"))
                 }

@@ -44,6 +44,34 @@ fn guarded(replicas: u32, least: &str) -> String {
 }
 
 #[test]
+fn a_budget_that_is_opened_brings_no_second_pod() {
+    let service = SERVICE.replace("{ports", "{selector: {app: web}, ports");
+    let folder = project(&[("web.yaml", &guarded(1, "1")), ("service.yaml", &service)]);
+    let (_, diff, _) = run(&folder, &["--diff", "--unsafe-fixes"]);
+    assert!(diff.contains("maxUnavailable: 1") && !diff.contains("replicas: 2"), "{diff}");
+}
+
+#[test]
+fn an_application_in_a_folder_that_is_commented_out_applies_nothing() {
+    for (dash, severity) in [("-", "error"), ("# -", "info")] {
+        let all = format!("resources:\n- ../apps/api\n- ../apps/chat\n- ../apps/docs\n{dash} ../apps/web\n");
+        let mut files = vec![("argocd/kustomization.yaml".to_owned(), all)];
+        for (name, replicas) in [("api", 3), ("chat", 3), ("docs", 3), ("web", 2)] {
+            let list = || "resources: [it.yaml]\n".to_owned();
+            files.extend([
+                (format!("apps/{name}/kustomization.yaml"), list()),
+                (format!("apps/{name}/it.yaml"), application(name, &format!("apps/{name}/base"))),
+                (format!("apps/{name}/base/kustomization.yaml"), list()),
+                (format!("apps/{name}/base/it.yaml"), guarded(replicas, "2")),
+            ]);
+        }
+        let files: Vec<(&str, &str)> = files.iter().map(|(path, text)| (&**path, &**text)).collect();
+        let (_, report, _) = run(&project(&files), &["--select=pdb-blocks-eviction", "--output-format=concise"]);
+        assert!(report.contains(&format!("{severity}[pdb-blocks-eviction]")), "{report}");
+    }
+}
+
+#[test]
 fn an_overlay_counts_that_another_one_begins_with_if_somebody_builds_it() {
     let web = &*guarded(5, "60%");
     let places = |readme: &str| {

@@ -487,7 +487,12 @@ fn no_budget_is_added_in_the_way_of_a_script() {
         diff("kubectl set image \\\n  -f $DIR/web.yaml tide=$IMAGE --local -o yaml | kubectl apply -f -\n"),
         (false, true)
     );
-    for script in ["kubectl rollout status -f k8s/web.yaml", "yq -i '.a = 1' k8s/web.yaml", "kubectl create pdb tide"] {
+    for script in [
+        "kubectl rollout status -f k8s/web.yaml",
+        "yq -i '.a = 1' k8s/web.yaml",
+        "kubectl create pdb tide",
+        "jsonnet -J vendor -m k8s all.jsonnet",
+    ] {
         assert_eq!(diff(script), (false, true), "{script}");
     }
     assert_eq!(diff("kubectl create pdb chat --selector app=chat\n"), (true, false));

@@ -90,6 +90,11 @@ impl<'c> Obstacle<'c> {
         matches!(self.need, Need::HostPort(_) | Need::Device(_))
     }
 
+    /// Whether it speaks against more pods for good, where each may have a node to itself.
+    pub fn harms(&self) -> bool {
+        !self.is_of_each_pod() && !matches!(self.need, Need::Name | Need::Turn)
+    }
+
     /// Whether it is about a device that several pods can share where its plugin is told so, as it mostly is: a GPU of
     /// Intel's.
     pub fn is_mostly_shared(&self) -> bool {

@@ -117,7 +117,7 @@ static BY_IMAGE: LazyLock<HashMap<&str, usize>> = LazyLock::new(|| {
 const START_SCRIPTS: &[&str] = &["docker-entrypoint.sh", "entrypoint.sh", "run.sh", "start.sh"];
 
 /// By how many letters a folder is called after a system: `postgres`, `mongo`.
-const LETTERS_OF_A_NAME: usize = 5;
+const LETTERS_OF_A_NAME: usize = 4;
 
 /// A server that keeps data.
 #[derive(Copy, Clone)]
@@ -330,7 +330,7 @@ fn lasts(volume: &Volume) -> bool {
 }
 
 /// A volume that is mounted where others keep the data of such a server, and of which nothing tells the official image:
-/// `/var/lib/mongodb`.
+/// `/var/lib/mongodb`, `/data`.
 fn mounted_elsewhere<'c>(
     container: ContainerRef<'c>,
     system: &'static System,
@@ -339,7 +339,9 @@ fn mounted_elsewhere<'c>(
 ) -> Option<Missed<'c>> {
     let stem = system.name.get(..LETTERS_OF_A_NAME)?.to_ascii_lowercase();
     let is_for_data = |path: &str| {
-        path.strip_prefix("/var/lib/").is_some_and(|rest| rest.starts_with(&stem) && may_hold_data(path, "/var/lib"))
+        let is_in =
+            |top| path.strip_prefix(top).is_some_and(|rest| rest.starts_with(&stem) && may_hold_data(path, top));
+        path.trim_end_matches('/') == "/data" || ["/data/", "/var/lib/"].into_iter().any(is_in)
     };
     let mount = container.container.mounts.iter().find(|mount| is_for_data(&mount.path) && !mount.read_only)?;
     let volume = volumes.iter().find(|volume| volume.name.known() == mount.volume.as_ref());

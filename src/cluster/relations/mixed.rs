@@ -103,7 +103,8 @@ impl Cluster<'_> {
 
     /// Whether a workload is something else than a server, by its image and by a label.
     fn is_other_part(&self, workload: WorkloadRef<'_>, server: WorkloadRef<'_>) -> bool {
-        const OF_PARTS: &[&str] = &["app.kubernetes.io/component", "component", "role"];
+        const OF_PARTS: &[&str] =
+            &["app", "app.kubernetes.io/component", "app.kubernetes.io/name", "component", "role"];
         let is_other = |own: ContainerRef<'_>| {
             let has_other_image =
                 |theirs: ContainerRef<'_>| theirs.repository().is_some_and(|it| Some(it) != own.repository());

@@ -9,7 +9,7 @@ pub(crate) use files::Purposes;
 use files::parts;
 use names::{
     ASIDE, COPIES, ENVIRONMENTS, FOR_USERS, GOLDEN, INVENTED, LOCAL, OF_COURSES, OF_LESSONS, OF_SHOWS, OF_TEACHING,
-    OF_TEST_DATA, OF_TESTS, OF_TRIALS, OF_VARIANTS, REFUSED, SHARED, TAUGHT, TESTED,
+    OF_TEST_DATA, OF_TESTS, OF_TRIALS, OF_VARIANTS, PRODUCTS, REFUSED, SHARED, TAUGHT, TESTED,
 };
 
 /// What a file's manifests are for.
@@ -219,7 +219,7 @@ pub(in crate::cluster) fn without_trial(name: &str) -> Option<&str> {
 fn is_environment(name: &str) -> bool {
     let mut parts = name.split(['-', '_', '.']);
     let is = |part: Option<&str>| part.is_some_and(|part| ENVIRONMENTS.contains(&part));
-    is(parts.next()) || is(parts.next_back())
+    (is(parts.next()) || is(parts.next_back())) && !PRODUCTS.contains(&name)
 }
 
 #[cfg(test)]
@@ -302,6 +302,8 @@ mod tests {
             ("apps/review/web.yaml", Purpose::Use),
             ("clusters/pr1/web.yaml", Purpose::Use),
             ("apps/dapr-2/web.yaml", Purpose::Use),
+            ("prod/link-preview/web.yaml", Purpose::Use),
+            ("prod/shop-preview/web.yaml", Purpose::Trial),
         ] {
             assert_eq!(Purpose::of(&Source::new(path, Vec::new(), Role::Focus)), purpose, "{path}");
         }

@@ -44,7 +44,7 @@ impl SelfBlocking<'_> {
         let namespace = if self.is_of_chart { "{{ .Release.Namespace }}" } else { self.namespace };
         let expression = format!("{{key: {NAMESPACE_NAME}, operator: NotIn, values: [{namespace}]}}");
         if self.webhook.namespace_selector.is_some() {
-            format!("leave out its own namespace: `{expression}` in `namespaceSelector`")
+            format!("leave out its own namespace: `{expression}` in `matchExpressions` of `namespaceSelector`")
         } else {
             format!("leave out its own namespace: `namespaceSelector: {{matchExpressions: [{expression}]}}`")
         }

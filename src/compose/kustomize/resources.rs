@@ -372,7 +372,7 @@ fn key_and_path<'n>(entry: &'n Node<'_>, role: NamedAs) -> (&'n str, &'n str) {
 
 /// The objects in documents that are asked for at a place, Lists taken apart.
 pub(super) fn objects<'s>(documents: &Documents<'s>, asked: Span, state: &mut State<'s>) -> Vec<Object<'s>> {
-    if !state.waits_for_template(documents, asked) {
+    if !state.waits_for_program(documents, asked) {
         state.problems.extend(documents.errors.iter().cloned().map(super::syntax));
     }
     for duplicate in &documents.duplicates {

@@ -188,13 +188,19 @@ impl<'s> State<'s> {
         }
     }
 
-    /// Whether what is asked for at a place is a template, which another program fills in first.
-    pub(super) fn waits_for_template(&mut self, documents: &Documents<'_>, asked: Span) -> bool {
-        let waits = documents.errors.iter().any(SyntaxError::is_of_template);
-        if waits {
-            self.open(asked, "a template that is filled in first");
-        }
-        waits
+    /// Whether what is asked for at a place is for another program first: a template, or encrypted as a whole.
+    pub(super) fn waits_for_program(&mut self, documents: &Documents<'_>, asked: Span) -> bool {
+        let is_encrypted =
+            |it: &Node<'_>| it.get("kind").and_then(Node::as_str).is_some_and(|kind| kind.starts_with("ENC["));
+        let needs = if documents.errors.iter().any(SyntaxError::is_of_template) {
+            "a template that is filled in first"
+        } else if self.is_changing && documents.values.iter().any(is_encrypted) {
+            "a patch that SOPS decrypts first"
+        } else {
+            return false;
+        };
+        self.open(asked, needs);
+        true
     }
 }
 

@@ -122,7 +122,7 @@ impl<'s> Kustomize<'s> {
             let Some(input) = self.part(state, entry, level) else { return true };
             (input.text, Documents::clone(&self.documents(input)))
         };
-        if state.waits_for_template(&documents, entry.place) {
+        if state.waits_for_program(&documents, entry.place) {
             return true;
         }
         let Some(patch) = Patch::new(text, documents, entry.place, &mut state.problems) else { return true };
@@ -158,7 +158,7 @@ impl<'s> Kustomize<'s> {
             (None, Some(path)) => {
                 let input = self.part(state, path, level)?;
                 let documents = self.documents(input);
-                if state.waits_for_template(&documents, path.place) {
+                if state.waits_for_program(&documents, path.place) {
                     return None;
                 }
                 Patch::new(input.text, Documents::clone(&documents), input.place(), &mut state.problems)
@@ -260,7 +260,8 @@ fn made_one<'s>(
     let mut twins = [(object, first), (first, object)].into_iter();
     let other = twins.find(|(own, _)| is_own(own) && is_meant_for(own)).map(|(_, other)| other);
     let are_both_meant = is_meant_for(first) && is_meant_for(object);
-    let apart = "remove this line, and write `namespace` in the bases that have none: the two belong to different ones";
+    let apart = "the two belong to different namespaces: write `namespace` in each base, file and generator named here that has \
+                 none, and then remove this line";
     let step = match other {
         _ if object.kind() == "Namespace" && first.root.place.source == object.root.place.source => {
             ONE_NAMESPACE.to_owned()

@@ -28,6 +28,7 @@ pub(super) fn settle(diagnostics: &mut [Diagnostic], repositories: &Repositories
         let place = repair.changes.first().map_or(diagnostic.finding.span, Change::base);
         let Some(file) = files.get(place.source.0 as usize).copied().flatten() else { continue };
         let reason = done_instead(diagnostic, repositories, &file.source)
+            .or_else(|| written_by_jsonnet(repositories, &file.source))
             .or_else(|| needs_one_object(repair, repositories, &file.source))
             .or_else(|| {
                 looks_for_line(diagnostic, repositories, &file.source).filter(|_| !repair.changes.iter().all(is_added))
@@ -49,6 +50,17 @@ fn done_instead(diagnostic: &Diagnostic, repositories: &Repositories, source: &S
         };
         Some(format!("; unless `{}` {does}", repositories.script_with(source.location(), is_it)?))
     })
+}
+
+/// `jsonnet -m manifests` writes all files of that folder anew.
+fn written_by_jsonnet(repositories: &Repositories, source: &Source) -> Option<String> {
+    let writes_here = |line: &str| {
+        let call = line.split_once("jsonnet ").map_or("", |(_, call)| call);
+        let folder = call.split_whitespace().skip_while(|word| !matches!(*word, "-m" | "--multi")).nth(1);
+        folder.is_some_and(|folder| source.location().contains(&format!("/{}/", folder.trim_matches(['"', '.', '/']))))
+    };
+    let script = repositories.script_with(source.location(), writes_here)?;
+    Some(format!("; in the Jsonnet from which `{script}` writes this file"))
 }
 
 /// `kubectl set` and `kubectl rollout` fail at an object without pods, and `yq` writes to each one of a file.

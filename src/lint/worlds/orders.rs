@@ -127,7 +127,7 @@ fn delivered(file: &File, recipes: &Recipes, foreign: &BTreeSet<Span>) -> Vec<St
 }
 
 /// The folders that the objects of all files have applied. An order is none that lies where another one has a folder built,
-/// if a kustomization there leaves it out.
+/// if a kustomization there leaves it out, or whose folder is only named in a comment.
 pub(super) fn delivered_by_all<'f>(
     files: impl Iterator<Item = &'f File>,
     recipes: &Recipes,
@@ -144,8 +144,12 @@ pub(super) fn delivered_by_all<'f>(
         }
     }
     let mut parts: HashMap<&str, HashSet<&str>> = HashMap::default();
+    let off = roots::switched_off(recipes);
     let mut is_in_force = |file: &'f File| {
         let location = file.source.location();
+        if off.contains(folder_of(location)) && !tellers.contains_key(folder_of(location)) {
+            return false;
+        }
         let is_told =
             |folder: &&str| tellers.get(folder).is_some_and(|tellers| tellers.iter().any(|id| *id != file.id));
         // In a folder without a kustomization, Flux begins with those below it.

@@ -57,7 +57,9 @@ impl<'c> Start<'c> {
         let container = container.container;
         let image = container.image().map(|image| Image::parse(image).name);
         let mut start = Self { container, variables, words: Vec::new(), image, runtime: None };
-        for item in container.command.iter().chain(&container.args).flat_map(|list| &list.value) {
+        for item in
+            container.command.iter().chain(&container.args).flat_map(|list| &list.value).take(read_items(container))
+        {
             let Some(place) = item.place() else { continue };
             let words = start.words_of(item.known().map_or(UNKNOWN, String::as_str));
             start.words.extend(words.into_iter().map(|word| (word, place)));
@@ -175,6 +177,17 @@ impl<'c> Start<'c> {
         let moves = self.words.iter().any(|(word, _)| word == "cd" || word.starts_with("--chdir"));
         self.container.working_dir.as_deref().filter(|_| !moves).map(|folder| folder.trim_end_matches('/'))
     }
+}
+
+/// How many items of `command` and `args` count. Those behind the script of `sh -c` only do if the script asks for them.
+fn read_items(container: &Container) -> usize {
+    let mut words = container.words().map(Option::unwrap_or_default);
+    let is_shell = words.next().is_some_and(|first| ["ash", "bash", "dash", "sh"].contains(&last_part(first)));
+    let has_script = is_shell && words.next().is_some_and(|flags| flags.starts_with('-') && flags.ends_with('c'));
+    let asks =
+        |rest: &str| rest.trim_start_matches('{').starts_with(|it: char| it.is_ascii_digit() || "@*".contains(it));
+    let is_whole = |script: &str| !script.starts_with('-') && !script.split('$').skip(1).any(asks);
+    if has_script && words.next().is_some_and(is_whole) { 3 } else { usize::MAX }
 }
 
 /// The words of a command behind one of some names, which may be of two words.

@@ -182,6 +182,10 @@ pub(super) const ENVIRONMENTS: &[&str] = &[
     "workshop",
 ];
 
+/// Applications that have such a part in their own names.
+pub(super) const PRODUCTS: &[&str] =
+    &["code-sandbox", "dev-portal", "document-preview", "file-preview", "image-preview", "link-preview", "url-preview"];
+
 /// What environments for users are called.
 pub(super) const FOR_USERS: &[&str] = &["prod", "production", "prd", "live"];
 
