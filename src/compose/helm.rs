@@ -32,8 +32,8 @@ mod unprinted;
 mod values;
 mod writer;
 
-pub use self::amended::{FOLDERS_OF_VALUES, for_production, is_for_environment, patched_releases};
-pub use absent::leans_on;
+pub use self::amended::{FOLDERS_OF_VALUES, for_production, is_example, is_for_environment, patched_releases};
+pub use absent::{leans_on, only_has_secrets};
 pub use alike::alike;
 pub use appsets::Repository;
 pub use compare::{Difference, Identity, differences};

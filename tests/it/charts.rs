@@ -365,6 +365,33 @@ fn own_objects_are_judged_without_charts_that_are_not_downloaded() {
 }
 
 #[test]
+fn a_secret_that_wants_a_value_hides_no_other_object() {
+    let Some((project, write)) = begin_chart("") else { return };
+    write("templates/web.yaml", WEB);
+    write(
+        "templates/key.yaml",
+        "apiVersion: v1\nkind: Secret\nstringData:\n  key: {{ required \"set key\" .Values.key }}\n",
+    );
+    let report = report(project.path(), &["--isolated", "--select", "missing-prestop-delay"]);
+    assert_eq!(found(&report), "templates/web.yaml:9 missing-prestop-delay\n");
+    assert!(report["summary"]["incomplete"].to_string().contains("set key"));
+}
+
+#[test]
+fn a_chart_in_another_one_counts_as_that_one_has_it() {
+    let Some((project, write)) = begin_chart("web") else { return };
+    write("web/templates/web.yaml", &web_with(HOOK));
+    write("web/values.yaml", "lifecycle: {}\n");
+    assert_eq!(severities(&project, "missing-prestop-delay"), ["warning"]);
+    std::fs::create_dir(project.path().join("all")).unwrap();
+    write("lameduck.yaml", "");
+    let web = "{name: web, version: 1.0.0, repository: 'file://../web'}";
+    write("all/Chart.yaml", &format!("apiVersion: v2\nname: all\nversion: 1.0.0\ndependencies: [{web}]\n"));
+    write("all/values.yaml", "web: {lifecycle: {preStop: {sleep: {seconds: 10}}}}\n");
+    assert_eq!(severities(&project, "missing-prestop-delay"), ["info"]);
+}
+
+#[test]
 fn values_for_production_count_by_their_name() {
     let Some((project, write)) = begin_chart("") else { return };
     write("templates/web.yaml", &served("  replicas: 3\n  strategy: {type: {{ required \"type\" .Values.type }} }\n"));
@@ -380,6 +407,9 @@ fn values_for_production_count_by_their_name() {
     assert_eq!(report(project.path(), &["--isolated"])["summary"]["incomplete"], Value::Array(Vec::new()));
     write("Chart.yaml", "apiVersion: v2\nname: web\nversion: 1.0.0\nhome: https://shop.net\n");
     assert_eq!(with("Recreate", "RollingUpdate"), ["error"], "strangers do");
+    write("values.yaml", "type: RollingUpdate\n");
+    write("values-prod.yaml", "# An example to copy.\ntype: Recreate\n");
+    assert_eq!(severities(&project, "recreate-downtime"), [""; 0]);
     write("values-common.yaml", "type: RollingUpdate\n");
     assert_eq!(with("RollingUpdate", "Recreate"), [""; 0], "there are layers");
 }

@@ -183,8 +183,11 @@ pub(super) fn all<'f>(
             Err(None) => {}
         }
     }
+    let is_example = |file: &Path| texts.read(file).is_ok_and(|text| helm::is_example(&text));
     for layout in layouts.iter().filter(|layout| layout.is_asked) {
-        let Some(file) = layout.production().filter(|file| ids.contains_key(file)) else { continue };
+        let Some(file) = layout.production().filter(|file| ids.contains_key(file) && !is_example(file)) else {
+            continue;
+        };
         let is_told = |given: &Given| given.order.is_some() || given.files.contains(&file);
         if !all.iter().any(|(other, given)| other.folder == layout.folder && is_told(given)) {
             all.push((Arc::clone(layout), Given { files: vec![file], is_guess: true, ..Given::default() }));

@@ -1,5 +1,6 @@
 //! Which files a chart has, and what its dependencies are called.
 
+use std::collections::BTreeSet;
 use std::fs::{DirEntry, FileType};
 use std::io;
 use std::path::{Path, PathBuf};
@@ -123,7 +124,7 @@ impl Layout {
     }
 
     /// The same chart without some that it depends on, if its own objects are the same then. `texts` are its templates.
-    pub(super) fn without(&self, absent: &[&str], texts: &[String]) -> Option<Self> {
+    pub(super) fn without(&self, absent: &BTreeSet<&str>, texts: &[String]) -> Option<Self> {
         let recipe = Recipe::read(&self.folder)?;
         let lists =
             [CHART, REQUIREMENTS].map(|file| std::fs::read_to_string(self.folder.join(file)).unwrap_or_default());

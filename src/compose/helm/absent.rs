@@ -1,4 +1,4 @@
-//! Whether a chart's own objects can be judged without charts that it depends on.
+//! Whether a chart's own objects can be judged without charts that it depends on, and without its Secrets.
 
 use super::amended::tells;
 
@@ -14,6 +14,13 @@ pub fn leans_on(text: &str, name: &str) -> bool {
         tells(line) || is_carried || ["port", "targetPort", "containerPort", "number", "image"].contains(&key)
     };
     text.contains("import-values:") || text.lines().any(|line| reads(line) && decides(line))
+}
+
+/// Whether a template prints nothing but Secrets, which no rule asks for, and whose values few keep in a repository.
+pub fn only_has_secrets(template: &str) -> bool {
+    let mut kinds = template.lines().filter_map(|line| line.strip_prefix("kind:")).peekable();
+    let is_for_others = template.contains("define \"") || template.contains(" set ");
+    kinds.peek().is_some() && kinds.all(|kind| kind.trim_end().ends_with("Secret")) && !is_for_others
 }
 
 #[cfg(test)]

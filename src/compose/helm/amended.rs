@@ -47,6 +47,14 @@ pub fn for_production(paths: &[String]) -> Option<&String> {
     paths.iter().find(is_it).filter(|_| !paths.iter().any(is_layer))
 }
 
+/// Whether values say in their first lines that they only show what to write.
+pub fn is_example(values: &str) -> bool {
+    let heading = values.lines().take(3).take_while(|line| line.starts_with('#'));
+    heading
+        .flat_map(str::split_whitespace)
+        .any(|word| ["example", "sample"].iter().any(|it| word.eq_ignore_ascii_case(it)))
+}
+
 /// Where charts keep such files.
 pub const FOLDERS_OF_VALUES: &[&str] = &["values", "env", "envs", "environments"];
 

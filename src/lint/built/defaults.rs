@@ -26,9 +26,14 @@ pub(super) fn settle<'f>(found: &mut [Instance], worlds: &[&World], file: impl F
         let Some(plain) = all.iter().find(|it| it.is_chart && values_of(it).is_none()) else { continue };
         let is_own = plain.awaits_values && file(*recipe).is_some_and(|recipe| !recipe.is_published);
         let is_applied = |it: &&Rendering| !it.is_chart || !it.is_amended && values_of(it).is_some_and(is_for_users);
+        let holds_it = |other: &&World| {
+            let theirs = &other.rendering.templates;
+            !theirs.contains(recipe) && plain.templates.iter().all(|id| id == recipe || theirs.contains(id))
+        };
+        let is_part = || is_own && plain.templates.len() > 1 && worlds.iter().any(holds_it);
         if is_own && all.iter().any(is_applied) {
             idle.insert(&plain.name, Severity::Error);
-        } else if all.iter().any(|it| values_of(it).is_some() && !it.orders.is_empty()) {
+        } else if all.iter().any(|it| values_of(it).is_some() && !it.orders.is_empty()) || is_part() {
             idle.insert(&plain.name, Severity::Warning);
         }
     }
