@@ -107,7 +107,7 @@ impl Machine<'_, '_> {
             }
             let before = self.variables.clone();
             self.assign(name, value);
-            let round = self.list(body).caught(Destination::NextRound);
+            let round = self.round(body);
             let may_end_early = round.jump.is_some_and(|jump| !jump.certain);
             total = total.then(match count {
                 Count::Once => round,

@@ -27,6 +27,8 @@ pub(super) struct Machine<'v, 'a> {
     pub(super) told: bool,
     /// In the condition of a loop.
     pub(super) waiting: bool,
+    /// In the body of a loop, where a command is repeated until it fails.
+    pub(super) polling: bool,
     /// What the script has assigned.
     pub(super) variables: Variables,
     /// `$0`, `$1`…
@@ -108,6 +110,7 @@ impl<'v, 'a> Machine<'v, 'a> {
             around,
             told: false,
             waiting: false,
+            polling: false,
             variables: Variables::default(),
             positional: Vec::new(),
             functions: BTreeMap::new(),
@@ -189,14 +192,15 @@ impl<'v, 'a> Machine<'v, 'a> {
                         _ => before_it,
                     };
                     // `drain || exit 1` goes on, as `drain` does under `set -e`.
-                    let gives_up = before_it == Status::Expected && next.certainly_leaves();
+                    let gives_up = before_it == Status::Expected && !self.polling && next.certainly_leaves();
                     if gives_up { effect } else { effect.then(next.perhaps()).with_status(status) }
                 }
             };
         }
         self.guarded = outer;
         let negated = item.rest.is_empty() && item.first.negated;
-        if self.exits_on_error && !outer && !negated && !matches!(effect.status, Status::Success | Status::Expected) {
+        let succeeds = effect.status == Status::Success || effect.status == Status::Expected && !self.polling;
+        if self.exits_on_error && !outer && !negated && !succeeds {
             // A failure before the last `&&` does not end the script, so only a single command is certain.
             let certain = item.rest.is_empty() && effect.status == Status::Failure;
             let exit = Effect::leaving(Destination::ScriptEnd);
@@ -236,7 +240,7 @@ impl<'v, 'a> Machine<'v, 'a> {
                 self.rounds(
                     |shell| Effect::quick(shell.truth(condition)),
                     |shell| {
-                        let effect = shell.list(body).caught(Destination::NextRound);
+                        let effect = shell.round(body);
                         shell.arithmetic(step);
                         effect
                     },
@@ -250,7 +254,7 @@ impl<'v, 'a> Machine<'v, 'a> {
                     let status = if *until { effect.status.negated() } else { effect.status };
                     effect.with_status(status)
                 },
-                |shell| shell.list(body).caught(Destination::NextRound),
+                |shell| shell.round(body),
             ),
             Command::Case { value, arms } => self.choose(value, arms),
             Command::Function { name, body } => {
@@ -260,6 +264,14 @@ impl<'v, 'a> Machine<'v, 'a> {
             Command::Arithmetic(expression) => Effect::quick(self.truth(expression)),
             Command::Test => Effect::quick(Status::Unknown),
         }
+    }
+
+    /// One round of a loop.
+    pub(super) fn round(&mut self, body: &List) -> Effect {
+        let outer = std::mem::replace(&mut self.polling, true);
+        let effect = self.list(body).caught(Destination::NextRound);
+        self.polling = outer;
+        effect
     }
 
     fn simple(&mut self, simple: &Simple) -> Effect {

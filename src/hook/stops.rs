@@ -125,7 +125,20 @@ const STOP_PATHS: &[&str] =
     &["shutdown", "quitquitquit", "stop", "drain_listeners", "quit", "exit", "terminate", "abortabortabort"];
 
 /// What stands before it where only a part of the program stops.
-const PARTS: &[&str] = &["consumer", "consumers", "ingester", "jobs", "listeners", "worker", "workers"];
+const PARTS: &[&str] = &[
+    "consumer",
+    "consumers",
+    "health",
+    "healthcheck",
+    "healthz",
+    "ingester",
+    "jobs",
+    "listeners",
+    "readiness",
+    "ready",
+    "worker",
+    "workers",
+];
 
 /// `kong quit` waits this long for requests in flight: https://docs.konghq.com/gateway/latest/reference/cli/
 const KONG_QUIT_TIMEOUT: Duration = Duration::from_secs(10);
