@@ -61,7 +61,7 @@ pub(super) struct Relations {
     kustomizations: Links,
     /// Custom resources.
     pub(super) custom: Vec<u32>,
-    /// Those of them that scale pods.
+    /// Those of them that scale pods, and workloads that do.
     pub(super) scalers: Vec<u32>,
     /// Objects that are only known by their kind and perhaps their name: templates that nobody has rendered.
     pub(super) unread: Vec<u32>,

@@ -143,7 +143,7 @@ impl Cluster<'_> {
     /// siblings that it may need wait with it.
     fn with_enough_grace(&self, repair: Repair, container: ContainerRef<'_>, delay: i64) -> Option<Repair> {
         let workload = container.workload;
-        if self.leave_spot(workload, delay).is_some() {
+        if self.cut_short_on_spot(container, delay).is_some() || self.leave_spot(workload, delay).is_some() {
             return None;
         }
         let repair = self.with_grace_of_probes(repair, container, delay);

@@ -436,7 +436,9 @@ impl File {
         if self.is_silent() {
             return;
         }
-        self.is_generated = origin::forbids_changes(text) || !self.source.is_built && origin::is_bundle(text);
+        let is_called_so = [".gen.yaml", ".generated.yaml"].iter().any(|end| self.source.path.ends_with(end));
+        self.is_generated =
+            is_called_so || origin::forbids_changes(text) || !self.source.is_built && origin::is_bundle(text);
         for range in documents {
             let document = text.get(range.start as usize..range.end as usize).unwrap_or("");
             let origin = origin::of_document(document);

@@ -45,7 +45,11 @@ pub(crate) fn has_word_in_colons(text: &str) -> bool {
 
 /// Whether a word of a command holds a placeholder. `${X}`, `$X` and `$(X)` are the shell's or the kubelet's there.
 pub(super) fn in_command(word: &str) -> bool {
-    word.contains("{{") && word.contains("}}") || is_enclosed(word, '@', '@', is_constant)
+    let is_token = |rest: &str| ["__", "#{", "<path:"].iter().any(|mark| rest.starts_with(mark));
+    // Elsewhere in a script these may be its own.
+    word.split("sleep ").any(is_token)
+        || word.contains("{{") && word.contains("}}")
+        || is_enclosed(word, '@', '@', is_constant)
 }
 
 /// Whether a string where a number, a boolean or a collection is due is a placeholder as a whole: also `REPLICAS`,

@@ -1,7 +1,6 @@
 use crate::cluster::{BudgetNumbers, Cluster, Floor, Limit, Matched, Moment, Of, StrategyKind};
 use crate::finding::{Finding, Severity};
 use crate::model::{Amount, Budget, Spanned, WorkloadKind};
-use crate::repair::Repair;
 use crate::words::{count, drain_of};
 
 pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
@@ -18,6 +17,9 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         );
         if blocks && cluster.is_for_jobs_elsewhere(budget) {
             out.push(of_jobs(budget, field, amount));
+        } else if blocks && budget.is_for_strimzi() {
+            let help = "write `maxUnavailable: 1`, unless Strimzi's Drain Cleaner has the operator move these pods";
+            out.push(report(cluster, budget, field, amount, None).help(help).repair(None).severity(Severity::Warning));
         } else if blocks {
             out.push(report(cluster, budget, field, amount, numbers.as_ref()));
         } else if let Some(Moment { healthy, desired, expected }) = cluster.blocks_now(budget) {
@@ -90,8 +92,8 @@ fn report(
         return finding;
     }
     // Only where rounding is to blame it is certain that nobody wanted it.
-    let repair = Repair::safe("write `maxUnavailable: 1`").risky_if(!by_rounding(budget, amount, numbers));
-    let repair = cluster.one_at_a_time(repair, budget).filter(|_| !cluster.guards_all_that_vote(budget));
+    let repair = cluster.unblock(budget).map(|repair| repair.risky_if(!by_rounding(budget, amount, numbers)));
+    let repair = repair.filter(|_| !cluster.guards_all_that_vote(budget));
     let mut finding = finding.repair(repair);
     let Some(numbers) = numbers.filter(|_| cluster.counts_pods(budget)) else { return finding };
     for matched in &numbers.matched {

@@ -1,9 +1,12 @@
 use std::time::Duration;
 
 use crate::cluster::{Cluster, Feature, set_here};
-use crate::finding::Finding;
+use crate::finding::{Finding, Severity};
 use crate::repair::Repair;
 use crate::words::seconds;
+
+/// A probe's own grace period is there so that a restart does not wait for a hook that takes longer than this.
+const LONG: Duration = Duration::from_mins(1);
 
 pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
     // Without it the field is dropped, and the pod's own grace period holds.
@@ -41,6 +44,10 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
             .about(container.subject());
             if let Some(place) = container.hook_place() {
                 finding = finding.because(place, "the hook runs for a probe's kill, too");
+            }
+            if takes > LONG {
+                let help = format!("if a container that hangs may stay away for {enough} s, remove the line");
+                finding = finding.help(help).repair(None).severity(Severity::Info);
             }
             out.push(finding);
         }

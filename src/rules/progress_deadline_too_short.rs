@@ -38,15 +38,12 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         }
         let enough = needs.saturating_mul(2);
         let help = format!("set `progressDeadlineSeconds: {enough}`");
-        // Whoever waits for a broken rollout waits that long.
-        let repair = Repair::safe(&help).risky_if(enough > 3600);
+        // Who allows a start much time hardly expects it to take that long.
+        let is_expected = too_short || start.at_least >= deadline.seconds;
+        // Whoever waits for a broken rollout waits that long, and may have chosen the deadline for that.
+        let repair = Repair::safe(&help).risky_if(enough > 3600 || !is_expected && deadline.place.is_some());
         let repair = workload.set_in_spec(repair, "progressDeadlineSeconds", enough);
         finding = finding.help(help).repair(repair).about(workload.subject());
-        // Who allows a start much time hardly expects it to take that long.
-        out.push(if too_short || start.at_least >= deadline.seconds {
-            finding
-        } else {
-            finding.severity(Severity::Info)
-        });
+        out.push(if is_expected { finding } else { finding.severity(Severity::Info) });
     }
 }

@@ -68,6 +68,11 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
             Frame::Loop => format!("replace the loop with `exec {command}`: the kubelet restarts what ends"),
             Frame::Branch => format!("let each branch end with `exec`, as in `exec {command}`"),
             Frame::Daemon => format!("let `{program}` run in the foreground, by `exec` at the end of the script"),
+            Frame::Script if process.is_piped() => {
+                format!(
+                    "let bash run the script, and end it with `exec {command} > >(…)`, the rest of the pipeline in the brackets"
+                )
+            }
             // What it is told in front, as in `PORT=80 node server.js`, stays there.
             Frame::Script if process.starter.is_some_and(|starter| starter.is_last) => {
                 format!("write `exec` in front of `{command}`")

@@ -38,14 +38,16 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
                     "copy the labels of the workload's own selector, unless other pods are meant",
                 ),
             };
+            // One pod has none of its own to keep away from: others are meant. An anti-affinity may mean them in any case.
+            let is_guess = cluster.template_of(workload).is_some_and(|it| it.spec.spread.is_empty());
+            let repair = repair(workload, &spread).filter(|_| !(single || spread.strict && would_wait));
             let mut finding = Finding::at(
                 spread.place,
                 format!("nothing spreads the pods of {} over `{}`: {what}", workload.title(), spread.topology_key),
             )
             .label(label)
             .help(help)
-            // One pod has none of its own to keep away from: others are meant.
-            .repair(repair(workload, &spread).filter(|_| !(single || spread.strict && would_wait)))
+            .repair(repair.map(|repair| repair.risky_if(is_guess)))
             .about(workload.subject());
             if let Some(labels) = labels {
                 finding = finding.because(labels.key, "the labels of its pods");

@@ -537,6 +537,19 @@ fn kubectl_takes_no_file_from_outside_of_the_folder() {
 }
 
 #[test]
+fn no_delay_is_written_that_would_not_last_or_would_cut_work() {
+    let has_fix = |name: &str, more: &str| {
+        let web = deployment(&format!(
+            "          image: registry.tide.net/tide:1\n          command: [gunicorn, --graceful-timeout=12]{more}"
+        ));
+        first_finding("missing-prestop-delay", &[(name, &web), ("service.yaml", SERVICE)])["fix"].is_object()
+    };
+    assert!(has_fix("web.yaml", ""));
+    assert!(!has_fix("web.generated.yaml", ""));
+    assert!(!has_fix("web.yaml", "\n      nodeSelector: {cloud.google.com/gke-spot: 'true'}"));
+}
+
+#[test]
 fn no_line_is_changed_that_sed_looks_for() {
     let web = deployment("          image: registry.tide.net/tide:1").replace("replicas: 3", "replicas: '2'");
     for (script, is_fixed) in [

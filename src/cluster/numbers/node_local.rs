@@ -37,14 +37,23 @@ impl Cluster<'_> {
             return None;
         }
         self.rollout_at(workload, 1).filter(|numbers| numbers.surge == 0)?;
-        let (service, policy) =
-            self.services_of(workload).find_map(|service| Some((service, self.node_local_policy(service)?)))?;
+        let mut services = self.services_of(workload).filter(|service| !self.is_left_in_time(workload, *service));
+        let (service, policy) = services.find_map(|service| Some((service, self.node_local_policy(service)?)))?;
         let obstacle = if let Twice::No(obstacle) = self.may_run_twice(workload) { Some(obstacle) } else { None };
         let apart = self.keeps_apart(workload).map(|(_, term)| (term.place.place(), "its pods must not share a node"));
         let other = apart.or_else(|| self.sign_of_one(workload));
         let obstacle =
             obstacle.or_else(|| other.map(|(place, why)| Obstacle { need: Need::Other, place, why: why.to_owned() }));
         Some(NodeGap { service, policy, obstacle })
+    }
+
+    /// Whether a load balancer has turned to other nodes before the pod of one stops, and nobody else needs it there.
+    fn is_left_in_time(&self, workload: WorkloadRef<'_>, service: Of<'_, Service>) -> bool {
+        let Some(check) = self.node_check(service) else { return false };
+        let takes = Duration::from_secs(check.seconds.unwrap_or(self.thresholds.minimum_node_delay).unsigned_abs());
+        let mut targets = self.containers(workload).filter(|container| self.is_target(*container, service));
+        self.local_policy(service, PolicyOf::Internal).is_none()
+            && targets.any(|it| self.hook_of(it).is_some_and(|hook| hook.delay.lower >= takes))
     }
 
     /// The policy by which a Service's traffic stays on the node where it arrives.

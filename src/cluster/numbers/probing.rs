@@ -60,8 +60,8 @@ impl Cluster<'_> {
             && self.containers(container.workload).any(|other| !looks_on(other) && self.is_exposed(other))
     }
 
-    /// Whether something else than a probe keeps a container from being Ready before it answers: its `postStart` hook sleeps
-    /// or waits for it in a loop, or its pod waits for a load balancer's check.
+    /// Whether something else than its own probe keeps requests from a container before it answers: its `postStart` hook
+    /// sleeps or waits for it in a loop, a sibling's probe asks its port, or its pod waits for a load balancer's check.
     pub fn is_held_otherwise(&self, container: ContainerRef<'_>) -> bool {
         let hook = container.lifecycle.as_ref().and_then(|lifecycle| lifecycle.post_start.as_ref()?.action.as_ref());
         let waits = |script: &String| {
@@ -73,7 +73,20 @@ impl Cluster<'_> {
             Action::Exec { command } => command.iter().filter_map(Field::known).any(waits),
             action => matches!(action, Action::Sleep { .. }),
         });
-        is_waiting || self.has_readiness_gate(container.workload) && self.direct_target(container).is_some()
+        let asks_it = |probe: &Probe| match probe.action.as_ref().map(|action| &action.value) {
+            Some(Action::HttpGet { port, .. } | Action::TcpSocket { port }) => container
+                .ports
+                .iter()
+                .filter_map(|it| it.port.known())
+                .any(|own| port.known() == Some(&PortRef::Number(*own))),
+            _ => false,
+        };
+        let is_asked = || {
+            self.containers(container.workload).filter_map(|it| it.container.readiness.as_ref()).any(|it| asks_it(it))
+        };
+        is_waiting
+            || is_asked()
+            || self.has_readiness_gate(container.workload) && self.direct_target(container).is_some()
     }
 
     /// The container beside another one whose probes keep their pod from being Ready for so long that the other one has

@@ -33,6 +33,10 @@ const BYSTANDERS: &[&str] = &[
     "sidecar",
 ];
 
+/// How the flags and variables end that list the members of a group.
+const LISTS: &[&str] =
+    &["--initial-cluster", "--join", "ETCD_INITIAL_CLUSTER", "QUORUM_VOTERS", "ZOO_SERVERS", "initial_master_nodes"];
+
 /// A row of `data/quorum.yaml`, where its fields are explained.
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
@@ -118,7 +122,7 @@ impl Cluster<'_> {
         self.group_of(workload).filter(|(votes, _)| *votes == Match::Yes).map(|(_, quorum)| quorum)
     }
 
-    /// Whether a workload's pods vote, or may do so by what is in a file.
+    /// Whether a workload's pods vote, or may do so by what is in a file, or do so with others.
     pub fn may_vote(&self, workload: WorkloadRef<'_>) -> bool {
         self.group_of(workload).is_some()
     }
@@ -156,6 +160,7 @@ impl Cluster<'_> {
         let replicas = self.replicas_of(workload);
         let members = replicas.declared.max(replicas.lowest).filter(|members| *members > 1)?;
         let (votes, system) = self.system_of(workload)?;
+        let votes = if self.has_members_elsewhere(workload, members) { Match::Unknown } else { votes };
         // An arbiter votes, too.
         let images = |workload: WorkloadRef<'_>| {
             let images =
@@ -172,6 +177,24 @@ impl Cluster<'_> {
             votes,
             Quorum { system: &system.name, members, arbiter, tolerates, even: system.even, leaves: system.leaves },
         ))
+    }
+
+    /// Whether the pods of a workload are only a part of their group: one for each zone, or for each cluster.
+    fn has_members_elsewhere(&self, workload: WorkloadRef<'_>, own: i64) -> bool {
+        let name = workload.object.name();
+        let lists_others = |word: &String| {
+            let list = word.split_once('=').filter(|(key, _)| LISTS.iter().any(|end| key.ends_with(end)));
+            let members = || list.iter().flat_map(|(_, all)| all.split([',', ' ', '\n'])).filter(|it| !it.is_empty());
+            members().zip(1..).any(|(_, number)| number > own)
+                && members().any(|it| !it.contains(name) && !it.contains('$'))
+        };
+        let is_fellow = |other: WorkloadRef<'_>| {
+            other.object.name() != name
+                && workload.service_name.known().is_some_and(|it| other.service_name.known() == Some(it))
+                && self.system_of(other).is_some()
+        };
+        self.containers(workload).any(|it| words(it.container).iter().any(lists_others))
+            || self.neighbours_of(workload.object).any(is_fellow)
     }
 
     fn system_of(&self, workload: WorkloadRef<'_>) -> Option<(Match, &'static System)> {

@@ -61,7 +61,9 @@ impl Cluster<'_> {
         // Who leaves out the number beside an autoscaler of another maker leaves it to that.
         let mut scalers = self.relations.scalers.iter().filter_map(|&id| self.object(id));
         let scales_it = |it: &Object| {
-            it.name().starts_with(workload.object.name()) && self.distance(it, workload.object) <= Distance::Folder
+            let name = workload.object.name();
+            scaled_by_nodes(it).map_or_else(|| it.name().starts_with(name), |target| target == name)
+                && self.distance(it, workload.object) <= Distance::Folder
         };
         if workload.replicas.is_absent() && scalers.any(scales_it) {
             return unknown;
@@ -121,6 +123,14 @@ impl Cluster<'_> {
             object.is_some_and(|object| matches!(&object.body, Body::Workload(patch) if !patch.replicas.is_absent()))
         })
     }
+}
+
+/// The name of the workload that a cluster-proportional-autoscaler scales: `--target=deployment/coredns`.
+pub(in crate::cluster) fn scaled_by_nodes(object: &Object) -> Option<&str> {
+    let Body::Workload(workload) = &object.body else { return None };
+    let container = workload.template.as_ref()?.spec.containers.first()?;
+    let target = container.words().flatten().find_map(|word| word.strip_prefix("--target="))?;
+    container.image()?.contains("proportional-autoscaler").then(|| target.rsplit('/').next())?
 }
 
 impl Of<'_, Autoscaler> {

@@ -68,7 +68,9 @@ impl Cluster<'_> {
         let only_watches = watches(container.container) && container.name() != container.workload.object.name();
         let is_aside = is_sidecar(container.container) || only_watches;
         let needed = is_helper || (!is_aside && container.ports.iter().any(is_for_work));
-        needed && !self.is_exposed(container) && !self.does_chores_beside(container)
+        // Such a container only has settings for the one that Istio injects, and which the mesh's rule is about.
+        let is_injected = is_gateway_proxy(container.container) && container.container.image() == Some("auto");
+        needed && !is_injected && !self.is_exposed(container) && !self.does_chores_beside(container)
     }
 
     /// The siblings that a container may need, and that would stop before it if it waited for so long.

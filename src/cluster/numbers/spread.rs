@@ -1,6 +1,7 @@
 //! What a workload's own spreading looks at.
 
 use super::surge::{HOSTNAME, looks_at_own_namespace};
+use crate::cluster::platform::flagger::PRIMARY;
 use crate::cluster::relations::select::{Match, matches, meets};
 use crate::cluster::{Cluster, Floor, WorkloadRef};
 use crate::model::{Expression, Labels, PodTemplate, Selector, SpreadConstraint, Term, Toleration, typing_mistakes};
@@ -67,6 +68,9 @@ impl Cluster<'_> {
         if spread.is_empty() && !terms().any(is_of_own) {
             found.extend(terms().filter_map(near));
         }
+        let is_of_copy =
+            |why: &Uncounted<'_>| matches!(why, Uncounted::Label { wanted, .. } if wanted.contains(PRIMARY));
+        found.retain(|it| !(is_of_copy(&it.why) && self.has_canary(workload.object, workload.object.name())));
         found
     }
 
@@ -170,10 +174,14 @@ fn missed<'c>(selector: &'c Selector, labels: &'c Labels) -> Option<Uncounted<'c
 
 /// Whether a selector asks for another part of the same application, such as its database, which an operator may run.
 fn is_other_part(why: &Uncounted<'_>) -> bool {
+    const PARTS: &[&str] =
+        &["cache", "database", "db", "mongodb", "mysql", "postgres", "postgresql", "redis", "worker"];
     let Uncounted::Label { key, actual: Some(actual), wanted, .. } = why else { return false };
     let value = wanted.rsplit([' ', '[']).next().unwrap_or(wanted).trim_end_matches(']');
     let is_slip = value.contains(actual) || actual.contains(value) || typing_mistakes(value, actual) * 3 < value.len();
-    ["component", "role", "tier"].contains(&key.rsplit('/').next().unwrap_or(key)) && !is_slip
+    let is_its_part =
+        value.strip_prefix(actual).and_then(|rest| rest.strip_prefix('-')).is_some_and(|it| PARTS.contains(&it));
+    is_its_part || ["component", "role", "tier"].contains(&key.rsplit('/').next().unwrap_or(key)) && !is_slip
 }
 
 /// Whether a selector shares a key, or a value under another key, with the pods.

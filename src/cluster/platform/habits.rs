@@ -79,7 +79,11 @@ pub(in crate::cluster) fn is_helper(container: &Container, stopped: &str) -> boo
     !stopped.contains('|')
         && names.any(|name| {
             let is_worker = || !container.ports.is_empty() && fetches_work(name);
-            (HELPERS.contains(&name) || stands_aside(name) || is_watcher(name) || is_worker())
+            (HELPERS.contains(&name)
+                || name.starts_with("health")
+                || stands_aside(name)
+                || is_watcher(name)
+                || is_worker())
                 && !is_there_for(container, name)
         })
 }

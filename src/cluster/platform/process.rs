@@ -117,6 +117,14 @@ impl Process<'_> {
         comments.any(|comment| comment.split(|c: char| !c.is_ascii_alphabetic()).any(|word| word == "exec"))
     }
 
+    /// Whether another program reads what it prints. In front of such a pipeline, `exec` replaces no shell.
+    pub fn is_piped(&self) -> bool {
+        let program = self.entry.command.first().map_or("", String::as_str);
+        let script = words(self.container).unwrap_or_default().into_iter().chain(self.entry.file.as_deref());
+        let calls = script.filter_map(|text| Some(text.rsplit_once(program)?.1.replace("\\\n", " ")));
+        calls.into_iter().any(|rest| rest.split([';', '\n']).next().is_some_and(|call| call.contains(" | ")))
+    }
+
     /// Another word behind those that are written, unless a shell reads them.
     pub fn append(&self, word: &str) -> Option<Repair> {
         let list = self.container.container.args.as_ref().or(self.container.container.command.as_ref())?;

@@ -4,6 +4,7 @@ use foldhash::HashMap;
 
 use super::scope::{Agreement, agreement};
 use super::{Candidate, Relations, at, same_group};
+use crate::cluster::numbers::replicas::scaled_by_nodes;
 use crate::model::{Body, Object, TargetRef, Workload, group_of, is_custom, scales_pods};
 
 /// Objects by kind and name.
@@ -48,6 +49,7 @@ impl Relations {
                         }
                     }
                     self.link_workload(objects, names, id, object, workload);
+                    self.scalers.extend(scaled_by_nodes(object).map(|_| id));
                 }
                 Body::Route(route) => {
                     let mut targets = Vec::new();

@@ -103,6 +103,7 @@ impl Cluster<'_> {
             .filter(move |label| !has_in_name(service.object, label.value))
             .filter(move |label| !label.workload.is_some_and(|workload| has_in_name(workload.object, label.value)))
             .filter(move |label| !label.workload.is_some_and(|workload| self.is_for_one(service, workload, label.key)))
+            .filter(move |label| !label.workload.is_some_and(|workload| switches_colours(service, workload)))
             .filter(move |label| !self.is_for_flux || self.is_chart || self.keeps_label(label).is_none())
     }
 
@@ -236,6 +237,20 @@ impl Cluster<'_> {
     fn repositories<'c>(&'c self, workload: WorkloadRef<'c>) -> impl Iterator<Item = &'c str> {
         self.containers(workload).filter(|container| !is_sidecar(container)).filter_map(ContainerRef::repository)
     }
+}
+
+impl WorkloadRef<'_> {
+    /// Which half of a blue-green pair it is, by the end of its name.
+    pub fn colour(&self) -> Option<&'static str> {
+        let (_, last) = self.object.name().rsplit_once('-')?;
+        ["blue", "green"].into_iter().find(|colour| *colour == last)
+    }
+}
+
+/// Whether a Service has nothing but a version to choose between such halves.
+fn switches_colours(service: Of<'_, Service>, workload: WorkloadRef<'_>) -> bool {
+    let mut wanted = service.body.selector.iter().flat_map(Selector::wanted);
+    workload.colour().is_some_and(|colour| !wanted.any(|(_, value)| value.ends_with(colour)))
 }
 
 /// One value of one label that a selector asks for.

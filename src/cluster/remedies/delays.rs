@@ -109,6 +109,13 @@ impl Cluster<'_> {
         (grace.seconds < enough).then_some(enough)
     }
 
+    /// The program whose stop time does not fit into a spot node's notice behind a delay, and how many seconds are left for it.
+    pub(super) fn cut_short_on_spot(&self, container: ContainerRef<'_>, delay: i64) -> Option<(&'static str, i64)> {
+        let left = self.spot_of(container.workload)?.notice.saturating_sub(delay);
+        let own = self.stop_time(container).filter(|own| left > 0 && whole_seconds(own.time) > left)?;
+        Some((own.program, left))
+    }
+
     /// What to write instead of a hook whose program does not exist where it runs: the same delay by the kubelet's own
     /// `sleep`, which needs no program.
     pub fn sleep_instead(&self, container: ContainerRef<'_>, meant: Duration) -> Option<String> {
@@ -173,7 +180,10 @@ impl Cluster<'_> {
             Some(enough) => format!(" and `terminationGracePeriodSeconds: {enough}` to the pod"),
             None => String::new(),
         };
-        let advice = format!("add `lifecycle: {hook}` to {containers}{grace}");
+        let mut advice = format!("add `lifecycle: {hook}` to {containers}{grace}");
+        if let Some((program, left)) = self.cut_short_on_spot(container, delay) {
+            advice = format!("if {program} can stop in the {left} s that a spot node leaves it then, {advice}");
+        }
         if is_later {
             let until = "take an image that has `sleep`, or let the program itself wait";
             return format!("from Kubernetes 1.30 on, {advice}; until then {until} {delay} s before it stops");

@@ -1,8 +1,9 @@
 //! What to do about budgets that let no pod go, in words.
 
+use crate::cluster::numbers::arithmetic::{Round, resolve};
 use crate::cluster::numbers::countable::is_counted;
 use crate::cluster::{BudgetNumbers, Cluster, Floor, Limit, Matched, Of, Uncountable, WorkloadRef};
-use crate::model::{Budget, WorkloadKind};
+use crate::model::{Amount, Budget, Selector, Spanned, WorkloadKind};
 use crate::repair::Repair;
 
 /// How values take back the `minAvailable` of a chart, behind what they write in its place.
@@ -31,12 +32,37 @@ impl Cluster<'_> {
         }
         // Values of a chart add to its own, and a budget with both is refused.
         let is_added = self.is_of_chart(budget.object) && matches!(budget.limit(), Limit::MinAvailable(_));
-        let amount = format!("`maxUnavailable: 1`{}", if is_added { NO_MINIMUM } else { "" });
+        let amount = format!(
+            "`maxUnavailable: {}`{}",
+            self.share_to_spare(budget).unwrap_or(Amount::Count(1)),
+            if is_added { NO_MINIMUM } else { "" }
+        );
         match only.and_then(|only| Some((self.more_pods(budget, only)?, only.workload.title()))) {
             Some((more, title)) => format!("write {amount}, or {more} for {title}"),
             None if numbers.expected == 1 => format!("write {amount}, which never blocks, and lets the only pod go"),
             None => format!("write {amount}, which never blocks"),
         }
+    }
+
+    /// How a budget that blocks comes to let a pod go, and under an autoscaler no fewer than it does.
+    pub fn unblock(&self, budget: Of<'_, Budget>) -> Option<Repair> {
+        let Some(share) = self.share_to_spare(budget) else {
+            return self.one_at_a_time(Repair::safe("write `maxUnavailable: 1`"), budget);
+        };
+        let repair = Repair::safe(format!("write `maxUnavailable: {share}`"));
+        Some(repair.replace(budget.spec.as_ref()?.span, &["minAvailable"], "maxUnavailable", share.to_string()))
+    }
+
+    /// What a share in `minAvailable` leaves, where an autoscaler may make several pods of that.
+    fn share_to_spare(&self, budget: Of<'_, Budget>) -> Option<Amount> {
+        let Limit::MinAvailable(&Spanned { value: Amount::Percent(kept), .. }) = budget.limit() else { return None };
+        let share = Amount::Percent(100 - kept.clamp(0, 100));
+        let spares_several = |workload| {
+            let most = self.most_replicas(workload).filter(|_| !self.may_vote(workload));
+            most.is_some_and(|(most, _)| resolve(&share, most, Round::Down) > Some(1))
+        };
+        (kept >= 50 && self.counts_pods(budget) && self.workloads_of_budget(budget).any(spares_several))
+            .then_some(share)
     }
 
     /// Whether a budget guards a group that stops when any of its members goes.
@@ -121,6 +147,14 @@ impl Cluster<'_> {
             None => help,
             Some(obstacle) => format!("{}, {help}", obstacle.condition()),
         }
+    }
+}
+
+impl Of<'_, Budget> {
+    /// Whether it selects pods of Strimzi's, whose Drain Cleaner needs a budget that blocks in its legacy mode.
+    /// Source: <https://github.com/strimzi/drain-cleaner>
+    pub fn is_for_strimzi(&self) -> bool {
+        self.selector.iter().flat_map(Selector::wanted).any(|(key, _)| key.starts_with("strimzi.io/"))
     }
 }
 

@@ -12,7 +12,8 @@ use crate::model::fields::{
     STATEFUL_SET, STATEFUL_SET_ROLLING, STATEFUL_SET_STRATEGY,
 };
 use crate::model::{
-    BlueGreen, Canary, Field, Metadata, PodTemplate, Rolling, Strategy, Volume, Workload, WorkloadKind, forbids_more,
+    BlueGreen, Canary, Field, Label, Metadata, PodTemplate, Rolling, Strategy, Volume, Workload, WorkloadKind,
+    forbids_more,
 };
 
 /// The names of a kind's spec.
@@ -48,6 +49,7 @@ pub(super) fn workload(kind: WorkloadKind, object: &Fields<'_, '_>, metadata: &M
             (job.as_ref().and_then(template), job, job_template.map(|fields| metadata_of(&fields, &OBJECT_META)))
         }
         WorkloadKind::KnativeService => (template(&spec).map(with_names), None, None),
+        WorkloadKind::Rollout => (template(&spec).map(|template| with_passing_labels(template, &spec)), None, None),
         WorkloadKind::StatefulSet => {
             (template(&spec).map(|template| with_own_claims(template, &claim_names(&spec))), None, None)
         }
@@ -113,6 +115,19 @@ fn with_own_claims(mut template: PodTemplate, names: &[Field<String>]) -> PodTem
     let (own, volumes): (Vec<_>, Vec<_>) = std::mem::take(&mut spec.volumes).into_iter().partition(is_own);
     spec.claims.retain(|claim| !own.iter().any(|volume| volume.place.span.contains(claim.block.span)));
     spec.volumes = volumes;
+    template
+}
+
+/// The pods of a Rollout get labels for the part that they play at the moment, so that their values are unknown.
+fn with_passing_labels(mut template: PodTemplate, spec: &Fields<'_, '_>) -> PodTemplate {
+    let strategies = spec.get("strategy").into_iter().flat_map(|it| it.node.entries());
+    let parts = strategies.flat_map(|it| it.value.entries()).filter(|it| it.key.ends_with("Metadata"));
+    for label in parts.filter_map(|it| it.value.get("labels")).flat_map(|it| it.value.entries()) {
+        if template.labels.get(label.key).is_none() {
+            let value = Field::Unknown(At::entry(&label).place());
+            template.labels.entries.push(Label { key: label.key.to_owned(), value, key_span: label.key_span });
+        }
+    }
     template
 }
 
