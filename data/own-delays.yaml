@@ -11,6 +11,7 @@
 - {flag: wait-for-healthcheck-interval, time: duration, source: "https://github.com/zalando/skipper/blob/master/config/config.go"}
 - {flag: term_timeout, time: duration, source: "https://github.com/GoogleCloudPlatform/cloud-sql-proxy/blob/main/migration-guide.md"}
 - {word: requestacceptgracetimeout, time: seconds, source: "https://doc.traefik.io/traefik/routing/entrypoints/#lifecycle; https://github.com/traefik/traefik/issues/5424 (flags in any case)"}
+- {word: shutdowndelay, time: duration, source: "a custom of applications, as in `-http.shutdownDelay`"}
 - {variable: MIN_SIGTERM_DELAY, time: duration, source: "https://github.com/GoogleCloudPlatform/cloud-sql-proxy#config-environment-variables (CSQL_PROXY_MIN_SIGTERM_DELAY)"}
 - {variable: MAX_SIGTERM_DELAY, time: duration, source: "https://github.com/GoogleCloudPlatform/cloud-sql-proxy#config-environment-variables (CSQL_PROXY_MAX_SIGTERM_DELAY)"}
 - {variable: REQUESTACCEPTGRACETIMEOUT, time: seconds, source: "https://doc.traefik.io/traefik/reference/static-configuration/env/"}

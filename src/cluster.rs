@@ -91,10 +91,11 @@ use relations::Relations;
 use relations::above::Above;
 use relations::demand::{Care, Demand, Tellers, is_reached_at_home};
 use relations::draft::images_to_fill_in;
+pub(crate) use relations::fellows::Absent;
 use relations::live::Dump;
 use relations::lookup::Lookup;
 use relations::priority::Priorities;
-pub(crate) use relations::purpose::Purposes;
+pub(crate) use relations::purpose::{Purposes, are_other_places};
 use relations::reliance::Namesakes;
 use relations::scope::ByFolder;
 

@@ -2,6 +2,7 @@
 
 mod delays;
 pub(super) mod evictions;
+mod exec;
 pub(super) mod readiness;
 pub(super) mod selector;
 mod updates;
@@ -40,14 +41,18 @@ impl Cluster<'_> {
         if self.has_hook(container) || self.may_be_deposed(container) {
             return None;
         }
-        // Where all old pods have to be gone first, each update takes so much longer.
-        let waits = self.strategy_of(container.workload) == StrategyKind::Recreate;
-        let repair = Repair::safe(format!("add a preStop delay of {delay} s"));
-        let repair = repair.risky_if(waits || self.overlaps_on_files(container.workload));
+        let repair = Repair::safe(format!("add a preStop delay of {delay} s"))
+            .risky_if(self.minds_a_slow_stop(container.workload));
         self.with_enough_grace(self.let_wait(repair, container, delay)?, container, delay)
     }
 
-    /// The same, at least as long as another delay.
+    /// Whether it costs something that an old pod stays longer: all have to be gone before an update goes on, or the new one
+    /// has its files meanwhile.
+    pub fn minds_a_slow_stop(&self, workload: WorkloadRef<'_>) -> bool {
+        self.strategy_of(workload) == StrategyKind::Recreate || self.overlaps_on_files(workload)
+    }
+
+    /// A first delay, at least as long as another delay.
     pub fn add_delay_for(&self, container: ContainerRef<'_>, least: Duration) -> Option<Repair> {
         self.add_delay(container, self.thresholds.recommended_delay.max(whole_seconds(least)))
     }
@@ -57,7 +62,8 @@ impl Cluster<'_> {
         if !self.has_hook(container) {
             return self.add_delay(container, delay);
         }
-        let repair = Repair::safe(format!("raise the preStop delay to {delay} s"));
+        let repair = Repair::safe(format!("raise the preStop delay to {delay} s"))
+            .risky_if(self.minds_a_slow_stop(container.workload));
         self.with_enough_grace(self.let_wait(repair, container, delay)?, container, delay)
     }
 
@@ -99,12 +105,9 @@ impl Cluster<'_> {
         let delay = Some(whole_seconds(meant)).filter(|delay| *delay > 0 && self.may_use(Feature::NativeSleep))?;
         let hook = container.lifecycle.as_ref()?.pre_stop.as_ref()?;
         let seconds = Value::map([("seconds", delay.into())]);
-        let repair = Repair::safe(format!("let the kubelet wait {delay} s")).replace(
-            hook.block.span,
-            &[handler],
-            "sleep",
-            seconds,
-        );
+        let repair = Repair::safe(format!("let the kubelet wait {delay} s"))
+            .risky_if(!self.hook_only_sleeps(container))
+            .replace(hook.block.span, &[handler], "sleep", seconds);
         self.with_enough_grace(repair, container, delay)
     }
 

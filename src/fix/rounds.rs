@@ -117,10 +117,14 @@ impl<L: FnMut(&Texts) -> Report> Careful<L> {
         loop {
             let mut chosen = self.chosen(report);
             // What could not be read, or is refused as a whole, may have errors that are only seen then.
-            let is_first = chosen.iter().any(|diagnostic| reveals(diagnostic.rule));
-            chosen.retain(|diagnostic| !is_first || reveals(diagnostic.rule));
+            let turn = chosen.iter().map(|diagnostic| Turn::of(diagnostic.rule)).min()?;
+            chosen.retain(|diagnostic| Turn::of(diagnostic.rule) == turn);
+            let harms = |round: &Round, next: &Report| {
+                let after = next.diagnostics.iter().filter(|it| turn.answers_for(it));
+                brings_error(&report.diagnostics, after, &round.fixed)
+            };
             let (round, next) = self.attempt(report, texts, &chosen)?;
-            if is_first || !brings_error(&report.diagnostics, &next.diagnostics, &round.fixed) {
+            if !harms(&round, &next) {
                 return Some((round, next));
             }
             // The first so many bring one, and one less do not.
@@ -128,9 +132,7 @@ impl<L: FnMut(&Texts) -> Report> Careful<L> {
             while harmless + 1 < harmful {
                 let middle = usize::midpoint(harmless, harmful);
                 let attempt = self.attempt(report, texts, chosen.get(..middle).unwrap_or_default());
-                let harms =
-                    |(round, next): (Round, Report)| brings_error(&report.diagnostics, &next.diagnostics, &round.fixed);
-                if attempt.is_some_and(harms) {
+                if attempt.is_some_and(|(round, next)| harms(&round, &next)) {
                     harmful = middle;
                 } else {
                     harmless = middle;
@@ -175,6 +177,32 @@ fn name(diagnostic: &Diagnostic) -> Option<Name> {
     Some((diagnostic.rule.id, fix.title.clone(), fix.edits.first()?.span.source))
 }
 
+/// In which order fixes are made.
+#[derive(Copy, Clone, PartialEq, Eq, PartialOrd, Ord)]
+enum Turn {
+    /// Of what is refused.
+    Form,
+    /// Of fields that some clients drop, so that the object may run without them.
+    Spelling,
+    Rest,
+}
+
+impl Turn {
+    fn of(rule: &Rule) -> Self {
+        match rule.id {
+            "misspelled-field" => Self::Spelling,
+            _ if reveals(rule) => Self::Form,
+            _ => Self::Rest,
+        }
+    }
+
+    /// Whether an error that comes up speaks against such a fix. That of a spelling may go in the next round.
+    fn answers_for(self, error: &Diagnostic) -> bool {
+        let goes = || error.finding.fix.as_ref().is_some_and(|fix| fix.applicability == Applicability::Safe);
+        self == Self::Rest || self == Self::Spelling && error.rule.group != Group::Input && !goes()
+    }
+}
+
 /// Whether a rule is about what nobody could judge before it is repaired.
 pub(super) fn reveals(rule: &Rule) -> bool {
     rule.group == Group::Input || rule.replaces.contains(&ALL)
@@ -183,14 +211,14 @@ pub(super) fn reveals(rule: &Rule) -> bool {
 /// Whether there is an error that was not there before, and that no fixed finding stood for.
 pub(super) fn brings_error<'r>(
     before: impl IntoIterator<Item = &'r Diagnostic>,
-    after: &'r [Diagnostic],
+    after: impl IntoIterator<Item = &'r Diagnostic>,
     fixed: &[&Rule],
 ) -> bool {
     let mut known: BTreeMap<Place<'_>, usize> = BTreeMap::new();
     for diagnostic in before {
         *known.entry(place(diagnostic)).or_default() += 1;
     }
-    let errors = after.iter().filter(|diagnostic| diagnostic.severity == Severity::Error);
+    let errors = after.into_iter().filter(|diagnostic| diagnostic.severity == Severity::Error);
     let mut new = errors.filter(|diagnostic| !fixed.iter().any(|rule| rule.replaces.contains(&diagnostic.rule.id)));
     new.any(|diagnostic| match known.get_mut(&place(diagnostic)) {
         Some(count) if *count > 0 => {

@@ -114,6 +114,7 @@ pub fn entrypoint_in<'a>(argv: &[&str], file: &dyn Fn(&str) -> Option<File<'a>>)
     let tail = Script { list: &list, depth: 0, steps: &Cell::new(MOST_STEPS) }.tail(&list);
     let is_bash = matches!(basename(name), "bash" | "rbash" | "ksh" | "mksh" | "zsh");
     let pid1 = match tail.kind {
+        kind if kind != Kind::Replaced && goes_on_elsewhere(&list) => Pid1::Unknown,
         Kind::Replaced => Pid1::Exec,
         // A shell that reads a file does not know which command is the last one.
         Kind::Last | Kind::Wrapped if text.is_some() => Pid1::Shell,
@@ -142,6 +143,20 @@ pub fn entrypoint_in<'a>(argv: &[&str], file: &dyn Fn(&str) -> Option<File<'a>>)
     let in_passing = if let Told::InPassing(command) = told { Some(command) } else { None };
     let file = text.map(str::to_owned);
     Entrypoint { wrappers, shell, frame: tail.frame, handles_signals, in_passing, file, ..program(pid1, command) }
+}
+
+/// Whether a script ends by running another text, which may have an `exec` of its own.
+fn goes_on_elsewhere(list: &List) -> bool {
+    last_words(list).first().is_some_and(|name| [".", "eval", "source"].contains(&name.as_str()))
+}
+
+/// The words of the last command, if that is a simple one.
+fn last_words(list: &List) -> Vec<String> {
+    let last = list.last().map(|item| item.rest.last().map_or(&item.first, |(_, pipeline)| pipeline));
+    match last.map(|pipeline| pipeline.commands.as_slice()) {
+        Some([Command::Simple(simple)]) => words(simple),
+        _ => Vec::new(),
+    }
 }
 
 /// Whether bash puts a last simple command in its own place: the script ends with its line, and it is all that stands
@@ -340,9 +355,11 @@ impl Script<'_> {
         }
     }
 
-    /// The way that needs the shell most.
+    /// The way that needs the shell most, of those that do not give up.
     fn ways<'b>(&self, bodies: impl Iterator<Item = &'b List>) -> Tail {
-        let tails = bodies.map(|body| {
+        let gives_up =
+            |body: &List| body.last().is_some_and(|it| it.rest.is_empty()) && last_words(body) == ["exit", "1"];
+        let tails = bodies.filter(|body| !gives_up(body)).map(|body| {
             let tail = self.tail(body);
             let frame = if tail.frame == Frame::Loop { Frame::Loop } else { Frame::Branch };
             Tail { kind: if tail.kind == Kind::Last { Kind::Wrapped } else { tail.kind }, frame, ..tail }
@@ -352,7 +369,10 @@ impl Script<'_> {
     }
 
     fn simple(&self, simple: &Simple) -> Tail {
-        let words = words(simple);
+        let mut words = words(simple);
+        if matches!(words.as_slice(), [first, second, ..] if first == "eval" && second.starts_with("exec")) {
+            words = words.iter().skip(1).flat_map(|word| word.split_whitespace()).map(str::to_owned).collect();
+        }
         let Some(name) = words.first() else { return Tail::new(Kind::Ends, words) };
         if name == "exec" {
             let words = words.get(1..).unwrap_or_default().to_vec();

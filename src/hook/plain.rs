@@ -105,7 +105,9 @@ pub fn split_words(command: &[&str]) -> Option<Vec<String>> {
 fn joined_option<'w>(command: &[&'w str]) -> Option<(&'w str, String)> {
     let (&option, rest) = command.get(1..)?.split_first()?;
     let script = option.strip_prefix("-c ").filter(|_| command.first().is_some_and(|program| is_shell(program)))?;
-    Some((option, [&[script.trim()], rest].concat().join(" ")))
+    let script = script.trim();
+    let inside = |quote: char| script.strip_prefix(quote)?.strip_suffix(quote).filter(|inner| !inner.contains(quote));
+    Some((option, [&[inside('\'').or_else(|| inside('"')).unwrap_or(script)], rest].concat().join(" ")))
 }
 
 /// `$(cat /run/app.pid)`, also when its words were split; `$(NAME)` is a mistake of its own.

@@ -124,20 +124,21 @@ const STOP_COMMANDS: &[StopCommand] = &[
 const STOP_PATHS: &[&str] =
     &["shutdown", "quitquitquit", "stop", "drain_listeners", "quit", "exit", "terminate", "abortabortabort"];
 
-/// What stands before it where only a part of the program stops.
-const PARTS: &[&str] = &[
-    "consumer",
-    "consumers",
-    "health",
-    "healthcheck",
-    "healthz",
-    "ingester",
-    "jobs",
-    "listeners",
-    "readiness",
-    "ready",
-    "worker",
-    "workers",
+/// What stands before it where the whole program stops, without digits. Any other word may name a part: `/scheduler/stop`.
+const WHOLE: &[&str] = &[
+    "",
+    "-",
+    "actuator",
+    "admin",
+    "api",
+    "app",
+    "internal",
+    "lifecycle",
+    "manage",
+    "management",
+    "server",
+    "system",
+    "v",
 ];
 
 /// `kong quit` waits this long for requests in flight: https://docs.konghq.com/gateway/latest/reference/cli/
@@ -330,7 +331,8 @@ fn is_stop_path(path: &str) -> bool {
     // A part stops while the process goes on to answer: the consumers of a queue, an ingester of Loki, Cortex or Mimir.
     // Source: Cortex, HTTP API, `/ingester/shutdown`; Loki's chart, which asks for it with `terminate=false`.
     let mut parts = path.rsplit('/');
-    parts.next().is_some_and(|last| STOP_PATHS.contains(&last)) && !parts.next().is_some_and(|it| PARTS.contains(&it))
+    parts.next().is_some_and(|last| STOP_PATHS.contains(&last))
+        && parts.next().is_none_or(|it| WHOLE.contains(&it.trim_matches(|c: char| c == '_' || c.is_ascii_digit())))
 }
 
 /// How long curl or wget can take at most, when an option limits the whole transfer.

@@ -3,6 +3,7 @@
 mod carry;
 mod defaults;
 pub(super) mod evidence;
+mod fellows;
 mod fitting;
 mod help;
 mod merge;
@@ -32,6 +33,7 @@ use crate::rules::RULES;
 use crate::source::{SourceId, Span};
 use carry::Carrier;
 use evidence::Evidence;
+use fellows::Fellows;
 use shared::Shared;
 use variants::agreed;
 
@@ -41,6 +43,14 @@ pub(super) struct Instance {
     pub(super) object: Option<ObjectName>,
     pub(super) container: Option<String>,
     pub(super) built: Built,
+}
+
+/// What other worlds tell about one.
+struct Others<'o, 'e> {
+    evidence: &'o Evidence<'e>,
+    fellows: Fellows<'o>,
+    /// The files that refused kustomizations add to it.
+    beside_base: &'o (dyn Fn(&World) -> BTreeSet<SourceId> + Sync),
 }
 
 impl Project<'_> {
@@ -58,9 +68,10 @@ impl Project<'_> {
         let keeps = |world: &World| {
             !appliers.is_empty() && world.file.objects.iter().any(|object| keep_built(appliers, world, object))
         };
-        let mut by_text: BTreeMap<(u64, bool), Vec<&World>> = BTreeMap::new();
+        let mut by_text: BTreeMap<(u64, bool, bool), Vec<&World>> = BTreeMap::new();
         for world in worlds.iter().filter(|world| world.file.objects.iter().any(Object::is_analysed)) {
-            by_text.entry((world.hash, keeps(world))).or_default().push(world);
+            let is_beside_flux = self.worlds.is_some_and(|worlds| worlds.is_beside_flux(world));
+            by_text.entry((world.hash, keeps(world), is_beside_flux)).or_default().push(world);
         }
         (self.listener)(Step::Built(by_text.len()));
         let above = OnceLock::new();
@@ -69,9 +80,10 @@ impl Project<'_> {
             let refused = world.folder.as_deref().and_then(|base| above.get(base)).into_iter().flatten();
             refused.flat_map(|refused| &refused.rendering.inputs - &world.rendering.inputs).collect()
         };
+        let others = Others { evidence, fellows: Fellows::new(self.worlds), beside_base: &beside_base };
         let judge = |alike: Vec<Vec<&World>>| {
             let judge = |alike: &Vec<&World>| {
-                let found = self.judge(alike, only, groups, reported, evidence, &beside_base);
+                let found = self.judge(alike, only, groups, reported, &others);
                 (self.listener)(Step::Done);
                 found
             };
@@ -98,15 +110,14 @@ impl Project<'_> {
         found
     }
 
-    /// Runs the rules over worlds of one text. `beside_base` tells the files that refused kustomizations add to one.
+    /// Runs the rules over worlds of one text.
     fn judge(
         &self,
         alike: &[&World],
         only: Option<&BTreeSet<SourceId>>,
         groups: &[Group],
         reported: &Reported,
-        evidence: &Evidence<'_>,
-        beside_base: &dyn Fn(&World) -> BTreeSet<SourceId>,
+        Others { evidence, fellows, beside_base }: &Others<'_, '_>,
     ) -> Vec<Instance> {
         // Of two environments that are alike, the one that somebody relies on decides.
         let first = alike.iter().min_by_key(|world| Purpose::of(&world.file.source));
@@ -178,6 +189,7 @@ impl Project<'_> {
             project.cluster.promise(recipes.min().filter(|_| !config.names_version));
             let mut found =
                 run(&project.cluster, config, |rule| !RUNS_LAST.contains(&rule.id), &elsewhere, &in_turn, &|_| {});
+            found.retain(|found| !fellows.answer(first, &project.cluster, found));
             found.retain(|(rule, finding)| {
                 let is_beside = |world: &&World| {
                     let orders = world.rendering.orders.iter().filter_map(|id| self.file(*id));

@@ -30,7 +30,7 @@ impl Advice {
     pub(super) fn repair(&self, key: &str, mapping: Span) -> Option<Repair> {
         match self {
             Self::Write(name) => {
-                let is_risky = !says_the_same(key, name) || LASTING.contains(name) || NARROWING.contains(name);
+                let is_risky = !says_the_same(key, name) || !HARMLESS.contains(name);
                 let repair = Repair::safe(format!("write `{name}`")).risky_if(is_risky);
                 Some(repair.rename(mapping, &[key], *name))
             }
@@ -90,26 +90,24 @@ pub(crate) const LASTING: &[&str] = &[
     "volumeName",
 ];
 
-/// Fields with which a pod that runs without them may not start.
-const NARROWING: &[&str] = &[
-    "affinity",
-    "hostNetwork",
-    "hostPort",
-    "initContainers",
-    "matchExpressions",
-    "nodeAffinity",
-    "nodeName",
-    "nodeSelector",
-    "podAffinity",
-    "podAntiAffinity",
-    "readOnly",
-    "readOnlyRootFilesystem",
-    "runAsGroup",
-    "runAsNonRoot",
-    "runAsUser",
-    "securityContext",
-    "serviceAccountName",
-    "topologySpreadConstraints",
+/// Fields that harm no pod which runs without them, and those without which there is none.
+const HARMLESS: &[&str] = &[
+    "apiVersion",
+    "containerPort",
+    "containers",
+    "image",
+    "initialDelaySeconds",
+    "kind",
+    "metadata",
+    "minReadySeconds",
+    "mountPath",
+    "preStop",
+    "progressDeadlineSeconds",
+    "revisionHistoryLimit",
+    "spec",
+    "template",
+    "terminationGracePeriodSeconds",
+    "timeoutSeconds",
 ];
 
 /// Containers mount what they make.

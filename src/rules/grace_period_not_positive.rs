@@ -34,7 +34,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
                     let spec = template.spec.block.as_ref()?.span;
                     let repair = Repair::safe("remove `terminationGracePeriodSeconds`");
                     // A StatefulSet waits for the old pod before it makes the new one, and an agent for its update.
-                    let waited_for = workload.kind != WorkloadKind::Deployment;
+                    let waited_for = workload.kind != WorkloadKind::Deployment || cluster.minds_a_slow_stop(workload);
                     let short = cluster.containers(workload).any(|container| cluster.is_ingress_controller(container));
                     Some(repair.risky_if(waited_for || short).remove(spec, &["terminationGracePeriodSeconds"]))
                 })),

@@ -36,11 +36,18 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
                 container.name()
             )
         };
-        let hook = "`lifecycle: {preStop: {exec: {command: [/wait-shutdown]}}}`";
+        let delay = cluster.hook_of(container).map_or(0, |hook| hook.delay.lower.as_secs());
+        let waits = delay > 0;
+        // A load balancer may need the delay that is there.
+        let command =
+            if waits { format!("sh, -c, \"sleep {delay}; /wait-shutdown\"") } else { "/wait-shutdown".to_owned() };
+        let hook = format!("`lifecycle: {{preStop: {{exec: {{command: [{command}]}}}}}}`");
         let elsewhere = cluster.leave_spot(container.workload, least - 1).filter(|_| short);
         let repair = if elsewhere.is_none() { repair(cluster, container, short, lacks, closes) } else { None };
         let flag = format!("`{GRACE_FLAG}` to its arguments");
         let help = elsewhere.unwrap_or_else(|| match (short, lacks) {
+            (true, true) if waits => format!("set `terminationGracePeriodSeconds: 300`, and write {hook}"),
+            (false, true) if waits => format!("write {hook}"),
             (true, true) => {
                 let add = if cluster.has_hook(container) { "write" } else { "add" };
                 format!("set `terminationGracePeriodSeconds: 300`, and {add} {hook}, as its chart has them")
@@ -54,7 +61,6 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
             (false, true) => format!("{help}; add {flag}"),
             (false, false) => help,
         };
-        let waits = cluster.hook_of(container).is_some_and(|hook| !hook.delay.lower.is_zero());
         let label = match (short, waits) {
             (true, _) => format!("less than {least} s"),
             (false, _) if !lacks => "waits for nothing new".to_owned(),
@@ -74,7 +80,12 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         finding.timeline = cluster.timeline(container);
         // To wait only helps where something sends the requests elsewhere meanwhile.
         let waits_in_vain = !short && !lacks && cluster.is_reached_by_node(container.workload);
-        out.push(if waits_in_vain { finding.severity(Severity::Info) } else { finding });
+        // Behind a delay the kubelet sends the SIGTERM that `/wait-shutdown` would.
+        out.push(if waits_in_vain || !short && delay >= cluster.thresholds().minimum_delay.unsigned_abs() {
+            finding.severity(Severity::Info)
+        } else {
+            finding
+        });
     }
 }
 
@@ -84,7 +95,8 @@ fn repair(cluster: &Cluster, container: ContainerRef<'_>, short: bool, lacks: bo
         return None;
     }
     let args = container.container.args.as_ref();
-    if closes && args.is_none() {
+    // Behind a script, the flag would be for the shell.
+    if closes && (args.is_none() || container.words().flatten().any(|word| word == "-c")) {
         return None;
     }
     let repair = if short {

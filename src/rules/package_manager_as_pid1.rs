@@ -9,6 +9,11 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         let place = if process.entry.shell.is_some() { process.place } else { process.head };
         // A `command` would take the place of the image's entrypoint, which may have work of its own to do first.
         let field = if container.command.is_none() && container.args.is_some() { "args" } else { "command" };
+        // A script may have other work to do first, too.
+        let example = match process.entry.shell {
+            Some(_) => format!("`exec node server.js` in place of `{}`", process.short_command()),
+            None => format!("`{field}: [node, server.js]`"),
+        };
         let may_pass = cluster.may_pass_signal_on(container, manager);
         let unless = match manager {
             "yarn" => "; Yarn 4 passes the signal on, but not through a `yarnPath`",
@@ -27,7 +32,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
             Some(Starter { path, line, .. }) => format!("`{path}:{line}` starts `{manager}`"),
             None => format!("{manager} gets SIGTERM, the program does not"),
         })
-        .help(format!("start the program itself, by the command behind the script's name in `package.json`, such as `{field}: [node, server.js]`{unless}"))
+        .help(format!("start the program itself, by the command behind the script's name in `package.json`, such as {example}{unless}"))
         .about(container.subject());
         out.push(if may_pass || container.only_has_metrics() { finding.severity(Severity::Info) } else { finding });
     }

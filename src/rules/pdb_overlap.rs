@@ -13,7 +13,9 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         for (index, &second) in budgets.iter().enumerate() {
             // One budget in several overlays is one budget.
             let meets = |first: &&Of<'_, Budget>| {
-                first.object.name() != second.object.name() && cluster.share_namespace(first.object, second.object)
+                first.object.name() != second.object.name()
+                    && cluster.share_namespace(first.object, second.object)
+                    && !cluster.are_for_other_places(first.object, second.object)
             };
             // One of many is enough to say that this one is too much.
             if let Some(&first) = budgets.iter().take(index).find(meets) {

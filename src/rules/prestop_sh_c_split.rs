@@ -30,6 +30,8 @@ fn joined(cluster: &Cluster, container: ContainerRef<'_>) -> Option<Repair> {
     let script = words.iter().position(|word| word.starts_with('-') && word.ends_with('c'))? + 1;
     let parts = words.get(script..)?;
     let falls_apart = parts.iter().any(|part| part.contains([' ', '"', '\'', '\\']));
-    let repair = Repair::safe("write the script as one word").risky_if(falls_apart);
+    // Any other command would run for the first time.
+    let repair =
+        Repair::safe("write the script as one word").risky_if(falls_apart || !cluster.hook_only_sleeps(container));
     cluster.rewrite_hook(repair, container, script..words.len(), vec![parts.join(" ").into()])
 }

@@ -44,8 +44,7 @@ fn repair(cluster: &Cluster, container: ContainerRef<'_>, words: &[&str]) -> Opt
     let (repair, by) = match hook::split_words(words) {
         Some(split) => {
             // Any other command would run for the first time.
-            let waits = split.iter().any(|word| word.contains("sleep"));
-            (Repair::safe("split the words").risky_if(!waits), split)
+            (Repair::safe("split the words").risky_if(!cluster.hook_only_sleeps(container)), split)
         }
         None => (Repair::risky("let a shell read the command"), in_shell(words)),
     };

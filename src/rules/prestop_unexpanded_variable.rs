@@ -43,6 +43,8 @@ fn expanded(cluster: &Cluster, container: ContainerRef<'_>, reference: &str, nam
     let words = cluster.hook_words(container);
     let index = words.iter().position(|word| word.contains(reference))?;
     let script = words.get(index)?.replace(reference, &format!("${{{name}}}"));
-    let repair = Repair::safe(format!("write `${{{name}}}`"));
+    // Else a pipeline may fill it in.
+    let is_set = container.env.iter().any(|variable| variable.name == name);
+    let repair = Repair::safe(format!("write `${{{name}}}`")).risky_if(!is_set);
     cluster.rewrite_hook(repair, container, index..index + 1, vec![script.into()])
 }

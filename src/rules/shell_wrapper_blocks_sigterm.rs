@@ -74,7 +74,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
                 )
             }
             // What it is told in front, as in `PORT=80 node server.js`, stays there.
-            Frame::Script if process.starter.is_some_and(|starter| starter.is_last) => {
+            Frame::Script if blocked != Blocked::WithDash && process.is_last() => {
                 format!("write `exec` in front of `{command}`")
             }
             Frame::Script if process.starter.is_some_and(|starter| starter.in_background) => {
@@ -94,11 +94,20 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
             ),
             None => (finding, advice),
         };
-        let advice = match cluster.advice_once_told(container) {
+        let advice =
+            if process.may_be_function() { format!("{advice}, unless `{program}` is a function") } else { advice };
+        let is_kept = cluster.is_kept_for_siblings(&process);
+        let delay = cluster.advice_once_told(container);
+        let lacks_delay = delay.is_some() || cluster.is_exposed(container) && cluster.stops_too_early(container);
+        let repair = process.hand_over().filter(|_| !is_kept).map(|repair| repair.risky_if(lacks_delay));
+        let advice = match delay {
             Some(delay) => format!("{advice}; then it stops while requests still come, so {delay}"),
+            None if is_kept => {
+                format!("{advice}; if others of its pod need it while they stop, make it a native sidecar first")
+            }
             None => advice,
         };
-        let mut finding = finding.help(advice).repair(process.hand_over()).about(container.subject());
+        let mut finding = finding.help(advice).repair(repair).about(container.subject());
         // That shows how long a process has that is told to stop, or is not.
         let is_cut = blocked == Blocked::InPassing || process.entry.init.is_some();
         finding.timeline = cluster.timeline(container).filter(|_| !is_cut);

@@ -29,7 +29,9 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
             .because(written.place(), "the type")
             .help("remove the `rollingUpdate` block")
             .repair(workload.strategy.block.as_ref().map(|strategy| {
-                Repair::safe("remove the `rollingUpdate` block").remove(strategy.span, &["rollingUpdate"])
+                // Unless old pods have to stop first, the other half may be what is meant.
+                let repair = Repair::safe("remove the `rollingUpdate` block").risky_if(!cluster.has_reason_for_turns(workload));
+                repair.remove(strategy.span, &["rollingUpdate"])
             })),
             StrategyRefusal::Amount(field, amount, fault) => {
                 Finding::at(amount.place(), format!("{refused}: `{field}: {}` is not valid", amount.value))

@@ -25,10 +25,9 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
             )
             .because(autoscaler.object.title(), "it takes 0 replicas as switched off");
             let help = "remove `replicas`, or set it to the autoscaler's minimum";
-            let is_idle_half = workload.colour().is_some() && cluster.exposure_of(workload).is_none();
             match cluster.may_run_twice(workload).obstacle() {
                 Some(obstacle) => finding.help(format!("{}, {help}", obstacle.condition())),
-                None if cluster.parks_most() || is_idle_half => {
+                None if cluster.is_parked_on_purpose(workload) => {
                     finding.help(format!("to switch it on, {help}")).severity(Severity::Info)
                 }
                 None => {

@@ -151,6 +151,9 @@ fn a_missing_file_may_be_in_another_folder() {
         first_finding("kustomization-refused", &files)["help"],
         "write `back/web.yaml`, if that is the file that is meant"
     );
+    let both = "resources: [web.yaml]\npatches:\n  - path: back/ports.yaml\n  - path: front/ports.yaml\n";
+    let files = [("shop/kustomization.yaml", both), ("shop/web.yaml", SERVICE), ("shop/back/ports.yaml", SERVICE)];
+    assert!(first_finding("kustomization-refused", &files)["help"].as_str().unwrap().starts_with("correct"));
 }
 
 #[test]

@@ -142,7 +142,7 @@ fn a_config_map_that_is_made_of_a_script_keeps_the_stop_signal() {
           volumeMounts: [{name: start, mountPath: /start}]
       volumes: [{name: start, configMap: {name: start}}]";
     let told = |script| told(&[("k8s/kustomization.yaml", kustomization), ("k8s/run.sh", script)], mounted);
-    assert_eq!(told(LAST), ["shell-wrapper-blocks-sigterm: end the script with `exec bin/tide --port 8080`"]);
+    assert_eq!(told(LAST), ["shell-wrapper-blocks-sigterm: write `exec` in front of `bin/tide --port 8080`"]);
     let told = told(HANDS_OVER);
     assert!(told.len() == 1 && told[0].starts_with("missing-prestop-delay"), "{told:?}");
 }
@@ -533,6 +533,21 @@ fn kubectl_takes_no_file_from_outside_of_the_folder() {
         let (_, out, _) = run(&folder, &["--select", "kustomization-refused", "--output-format", "concise"]);
         assert_eq!(out.matches("[kustomization-refused]").count(), 1, "{out}");
         assert!(out.contains(&format!("{severity}[kustomization-refused]")), "{out}");
+    }
+}
+
+#[test]
+fn exec_is_only_written_into_the_script_and_in_front_of_a_program() {
+    for (script, fixed) in
+        [("b serve", Some("exec b serve")), ("/bin/sh /start.sh", None), ("command node", None), ("eval node", None)]
+    {
+        let web = deployment(&format!(
+            "          image: debian:12\n          command: [/bin/sh, -c]\n          args: [{script}]"
+        ));
+        let (_, diff, _) = run(&project(&[("web.yaml", &web)]), &["--select=shell-wrapper-blocks-sigterm", "--diff"]);
+        let added: Vec<&str> = diff.lines().filter(|line| line.starts_with("+ ")).collect();
+        assert_eq!(added.len(), usize::from(fixed.is_some()), "{diff}");
+        assert!(added.iter().zip(fixed).all(|(line, fixed)| line.contains(fixed)), "{diff}");
     }
 }
 

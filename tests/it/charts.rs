@@ -402,11 +402,18 @@ fn values_for_production_count_by_their_name() {
     };
     assert_eq!(with("RollingUpdate", "Recreate"), ["error"]);
     assert_eq!(with("Recreate", "Recreate"), ["error"]);
+    assert_eq!(with("Recreate", "RollingUpdate"), ["error"], "others may be installed, too");
+    let source = "{repoURL: 'https://git.shop.net/web', path: ., helm: {valueFiles: [values-prod.yaml]}}";
+    let order = format!(
+        "apiVersion: argoproj.io/v1alpha1\nkind: Application\nmetadata: {{name: web}}\nspec: {{source: {source}}}\n"
+    );
+    write("order.yaml", &order);
     assert_eq!(with("Recreate", "RollingUpdate"), ["info"], "nobody installs its own values");
+    write("Chart.yaml", "apiVersion: v2\nname: web\nversion: 1.0.0\nhome: https://shop.net\n");
+    assert_eq!(with("Recreate", "RollingUpdate"), ["error"], "but strangers");
+    write("order.yaml", "");
     assert_eq!(with("Recreate", "null"), ["error"], "Helm refuses these");
     assert_eq!(report(project.path(), &["--isolated"])["summary"]["incomplete"], Value::Array(Vec::new()));
-    write("Chart.yaml", "apiVersion: v2\nname: web\nversion: 1.0.0\nhome: https://shop.net\n");
-    assert_eq!(with("Recreate", "RollingUpdate"), ["error"], "strangers do");
     write("values.yaml", "type: RollingUpdate\n");
     write("values-prod.yaml", "# An example to copy.\ntype: Recreate\n");
     assert_eq!(severities(&project, "recreate-downtime"), [""; 0]);

@@ -69,6 +69,30 @@ fn odd_files_are_fixed_byte_by_byte() {
 }
 
 #[test]
+fn what_may_harm_is_no_safe_fix() {
+    for case in cases(&text("fixtures/not-safe.yaml")) {
+        let (rule, _) = case.name.split_once(':').unwrap();
+        let config = Config { select: vec![rule.to_owned()], ..Config::default() };
+        let (after, outcome) = fixed(&case.files, &config, Applicability::Safe);
+        assert!(after == case.files && !outcome.report.diagnostics.is_empty(), "{}", case.name);
+    }
+}
+
+#[test]
+fn no_field_gets_its_right_name_that_brings_an_error_then() {
+    for (pods, is_fixed) in [(3, false), (0, true)] {
+        let books = format!(
+            "apiVersion: apps/v1\nkind: Deployment\nmetadata: {{name: books}}\nspec:\n  Replicas: {pods}\n  strategy: {{type: Recreate}}\n  \
+             selector: {{matchLabels: {{app: books}}}}\n  template:\n    metadata: {{labels: {{app: books}}}}\n    spec:\n      \
+             volumes: [{{name: data, persistentVolumeClaim: {{claimName: data}}}}]\n      \
+             containers: [{{name: db, image: 'mysql:8', volumeMounts: [{{name: data, mountPath: /var/lib/mysql}}]}}]\n"
+        );
+        let (after, _) = fixed(&file("books.yaml", books), &Config::default(), Applicability::Unsafe);
+        assert_eq!(after[0].1.contains("  replicas:"), is_fixed);
+    }
+}
+
+#[test]
 fn each_safe_fix_alone_takes_its_finding_away_and_brings_none() {
     let mut faults = String::new();
     let mut proven = 0;

@@ -185,7 +185,8 @@ fn no_fix_is_safe_that_may_keep_a_pod_from_starting_or_an_update_from_ending() {
     use lameduck::repair::Applicability;
     let quota = "---\napiVersion: v1\nkind: ResourceQuota\nmetadata: {name: few}\nspec: {hard: {pods: '2'}}\n";
     let leads = "args: [--leader-elect], readinessProbe: {httpGet: {path: /leader, port: 80}}";
-    let script = |script: &str| format!("command: [sh, -c, '{script}']");
+    let script =
+        |script: &str| format!("command: [sh, -c, '{script}'], lifecycle: {{preStop: {{sleep: {{seconds: 10}}}}}}");
     let table = [
         ("recreate-downtime", "args: [serve]".to_owned(), "", Some(false)),
         ("recreate-downtime", "args: [serve]".to_owned(), quota, None),

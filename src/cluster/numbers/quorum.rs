@@ -168,7 +168,10 @@ impl Cluster<'_> {
             images.collect::<Vec<_>>()
         };
         let is_arbiter = |other: WorkloadRef<'_>| {
-            has_part(other.object.name(), "arbiter") && images(other).iter().any(|it| images(workload).contains(it))
+            other.id != workload.id
+                && other.is_arbiter()
+                && (has_part(other.object.name(), "garbd")
+                    || images(other).iter().any(|it| images(workload).contains(it)))
         };
         let arbiter = self.neighbours_of(workload.object).any(is_arbiter);
         let members = members + i64::from(arbiter);
@@ -200,6 +203,15 @@ impl Cluster<'_> {
     fn system_of(&self, workload: WorkloadRef<'_>) -> Option<(Match, &'static System)> {
         self.containers(workload)
             .find_map(|container| voting_as(container.container, workload).filter(|_| !is_sidecar(container.container)))
+    }
+}
+
+impl WorkloadRef<'_> {
+    /// Whether it is called as a member that votes, and keeps no data.
+    pub(in crate::cluster) fn is_arbiter(&self) -> bool {
+        ["arbiter", "arbitrator", "garbd", "tiebreaker", "witness"]
+            .iter()
+            .any(|part| has_part(self.object.name(), part))
     }
 }
 

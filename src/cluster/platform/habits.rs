@@ -12,15 +12,17 @@ const HELPERS: &[&str] = &[
     "cron",
     "crond",
     "ffmpeg",
+    "keepalived",
     "logrotate",
     "rsyslogd",
     "soffice",
     "supercronic",
     "syslog-ng",
     "syslogd",
-    "worker",
-    "workers",
 ];
+
+/// What is in the names that people give to such programs.
+const OF_HELPERS: &[&str] = &["consume", "health", "queue", "scheduler", "worker"];
 
 impl Cluster<'_> {
     /// Whether a container's preStop hook does nothing but sleep, and say so.
@@ -29,8 +31,21 @@ impl Cluster<'_> {
         let script =
             words.iter().rposition(|word| word.starts_with('-') && word.ends_with('c')).map_or(0, |flag| flag + 1);
         let script = words.get(script..).unwrap_or_default().join(" ");
-        let mut programs = commands(&script).filter_map(|command| command.first()?.rsplit('/').next());
+        // The option may be written in one word with its script.
+        let script =
+            script.split_once("sh -c ").filter(|(path, _)| !path.contains(' ')).map_or(&*script, |(_, rest)| rest);
+        let mut programs = commands(script).filter_map(|command| command.first()?.rsplit('/').next());
         programs.all(|program| matches!(program, "sleep" | "echo"))
+    }
+
+    /// Whether a container's preStop hook begins by telling its program to finish, as the words of its first command say.
+    pub fn hook_begins_drain(&self, container: ContainerRef<'_>) -> bool {
+        const OF_DRAINS: &[&str] = &["cancel_consumer", "drain", "graceful", "quiet", "shutdown", "stop", "terminate"];
+        let script = self.hook_words(container).join(" ");
+        let first = commands(&script).next().unwrap_or_default();
+        !first.iter().any(|word| ["echo", "logger", "printf", "rm", "touch"].contains(word))
+            && first.iter().any(|word| OF_DRAINS.iter().any(|known| word.replace("prestop", "").contains(known)))
+            && script.contains("sleep")
     }
 
     /// The part of a container's preStop command that makes its readiness probe fail before the delay is over: it
@@ -80,7 +95,7 @@ pub(in crate::cluster) fn is_helper(container: &Container, stopped: &str) -> boo
         && names.any(|name| {
             let is_worker = || !container.ports.is_empty() && fetches_work(name);
             (HELPERS.contains(&name)
-                || name.starts_with("health")
+                || OF_HELPERS.iter().any(|word| name.contains(word))
                 || stands_aside(name)
                 || is_watcher(name)
                 || is_worker())
@@ -96,7 +111,10 @@ pub(in crate::cluster) fn outlives(container: &Container, signal: &str) -> bool 
         "QUIT" => {
             let words = container.words().flatten().chain(container.image());
             words.flat_map(|word| word.split(|c: char| !c.is_ascii_alphabetic())).any(|part| JAVA.contains(&part))
-                || container.env.iter().any(|variable| variable.name.starts_with("JAVA_"))
+                || container
+                    .env
+                    .iter()
+                    .any(|variable| ["JAVA_", "SPRING_"].iter().any(|it| variable.name.starts_with(it)))
         }
         "USR1" => !is_there_for(container, "haproxy"),
         _ => false,

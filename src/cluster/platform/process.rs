@@ -110,50 +110,12 @@ impl Process<'_> {
         words.flat_map(|word| word.split([' ', '\n', '\t', ';', '(', ')'])).filter(|word| !word.is_empty())
     }
 
-    /// Whether a comment in its script speaks of `exec`: its author has thought of that, and goes without.
-    pub fn declines_exec(&self) -> bool {
-        let script = words(self.container).unwrap_or_default().into_iter().chain(self.entry.file.as_deref());
-        let mut comments = script.flat_map(str::lines).filter_map(|line| line.trim_start().strip_prefix('#'));
-        comments.any(|comment| comment.split(|c: char| !c.is_ascii_alphabetic()).any(|word| word == "exec"))
-    }
-
-    /// Whether another program reads what it prints. In front of such a pipeline, `exec` replaces no shell.
-    pub fn is_piped(&self) -> bool {
-        let program = self.entry.command.first().map_or("", String::as_str);
-        let script = words(self.container).unwrap_or_default().into_iter().chain(self.entry.file.as_deref());
-        let calls = script.filter_map(|text| Some(text.rsplit_once(program)?.1.replace("\\\n", " ")));
-        calls.into_iter().any(|rest| rest.split([';', '\n']).next().is_some_and(|call| call.contains(" | ")))
-    }
-
     /// Another word behind those that are written, unless a shell reads them.
     pub fn append(&self, word: &str) -> Option<Repair> {
         let list = self.container.container.args.as_ref().or(self.container.container.command.as_ref())?;
         let end = list.value.len();
         let repair = Repair::safe(format!("add `{word}`"));
         self.entry.shell.is_none().then(|| repair.splice(list.span, end..end, vec![word.into()]))
-    }
-
-    /// The shell's script with `exec` before its last command, where that is simple.
-    pub fn hand_over(&self) -> Option<Repair> {
-        let program = self.entry.command.first().filter(|_| self.entry.shell.is_some() && self.starter.is_none())?;
-        let mut lists = self.container.container.command.iter().chain(&self.container.container.args);
-        let (list, index) = lists.find_map(|list| {
-            let words: Vec<&str> = list.iter().filter_map(|word| word.known().map(String::as_str)).collect();
-            // The shell's name and `-c` may be in `command`, and the script in `args`.
-            let index = words.iter().position(|word| word.contains(program.as_str()))?;
-            (words.len() == list.len()).then_some((list, index))
-        })?;
-        let script = list.get(index)?.known()?;
-        // What comes last may only tell somebody that the server has ended.
-        let is_afterword = ["curl", "wget"].contains(&program.rsplit('/').next().unwrap_or(program));
-        // A file that the script reads may have made it a function, which cannot take the shell's place.
-        let reads_file = script
-            .split([';', '&', '\n'])
-            .any(|command| command.split_whitespace().next().is_some_and(|first| [".", "source"].contains(&first)));
-        let may_be_function = reads_file && !program.contains('/');
-        let script = with_exec(script, program).filter(|_| !is_afterword)?;
-        let repair = Repair::safe("let the program take the place of the shell").risky_if(may_be_function);
-        Some(repair.splice(list.span, index..index + 1, vec![script.into()]))
     }
 
     /// The program and its arguments, short enough for a message.
@@ -168,7 +130,10 @@ impl Process<'_> {
 }
 
 pub(super) fn shorten(words: &[String]) -> String {
-    let whole = words.join(" ");
+    let quoted = |word: &String| {
+        if word.contains(' ') && !word.contains(['"', '$']) { format!("\"{word}\"") } else { word.clone() }
+    };
+    let whole = words.iter().map(quoted).collect::<Vec<_>>().join(" ");
     let plain = whole.chars().count() <= 48 && !whole.contains('\n');
     let first = words.first().map_or("", String::as_str);
     if plain { whole } else { format!("{first} …") }
@@ -176,25 +141,6 @@ pub(super) fn shorten(words: &[String]) -> String {
 
 fn is_sleep(word: &str) -> bool {
     word.rsplit('/').next() == Some("sleep")
-}
-
-/// A script whose last command, a program with plain arguments, takes the shell's place.
-fn with_exec(script: &str, program: &str) -> Option<String> {
-    let whole = script.trim_end();
-    let start = ["&&", ";", "\n"].iter().filter_map(|end| Some(whole.rfind(end)? + end.len())).max().unwrap_or(0);
-    let last = whole.get(start..)?;
-    let command = last.trim_start();
-    let plain = !command.contains(['|', '&', '<', '>', '(', ')', '{', '}', '`', '#', '\\', '\'', '"']);
-    // What stands in quotes or in a block before it may go on here.
-    let before = whole.get(..start)?;
-    let closed = !before.contains(['\'', '"', '`', '(', '{', '|', '\\', '#'])
-        && !before.split_whitespace().any(|word| matches!(word, "if" | "for" | "while" | "until" | "case" | "trap"));
-    let named = command.split_whitespace().next() == Some(program);
-    (plain && closed && named).then(|| {
-        let blanks = last.len() - command.len();
-        let (head, tail) = script.split_at(start + blanks);
-        format!("{head}exec {tail}")
-    })
 }
 
 /// How sure it is that a shell keeps the stop signal from the program.

@@ -234,7 +234,7 @@ impl Cluster<'_> {
     pub fn store_in_pod<'c>(&'c self, workload: WorkloadRef<'c>) -> Option<Store<'c>> {
         let store = self.store_of(workload)?;
         let ends = match store.data {
-            Data::Nowhere(_) => !store.expendable,
+            Data::Nowhere(_) => !store.expendable && !workload.is_arbiter(),
             Data::Missed(_) => true,
             Data::Shared { .. } | Data::Own | Data::Unknown => false,
         };
@@ -403,7 +403,14 @@ fn system_of(container: ContainerRef<'_>) -> Option<&'static System> {
         let mut words = container.container.words().flatten().flat_map(str::split_whitespace);
         words.any(|word| names(word) || names(word.rsplit('/').next().unwrap_or(word)))
     };
-    let is_started = container.container.command.is_none()
+    // The start script of an image runs another script in place of the server.
+    let has_script = container
+        .container
+        .words()
+        .next()
+        .flatten()
+        .is_some_and(|it| it.starts_with('/') && it.rsplit('.').next() == Some("sh"));
+    let is_started = container.container.command.is_none() && !has_script
         || is_among(&|word| START_SCRIPTS.contains(&word) || system.servers.iter().any(|known| known == word));
     let is_other = is_among(&|word| {
         system.without.iter().any(|known| known == word || Some(known.as_str()) == word.split('=').next())

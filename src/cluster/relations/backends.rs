@@ -60,7 +60,11 @@ impl Cluster<'_> {
         let port = backend.port.set()?;
         let name = backend.service.value.as_str();
         let targets = self.linked(self.relations.routes.targets_of(route.id), a_service);
-        let mut targets = targets.filter(|service| service.object.name() == name);
+        let is_there = |service: &Object| match backend.namespace.as_deref() {
+            Some(namespace) => service.namespace() == Some(namespace),
+            None => self.share_namespace(service, route.object),
+        };
+        let mut targets = targets.filter(|service| service.object.name() == name && is_there(service.object));
         let service = targets.next()?;
         let ports = &service.body.ports;
         let protocol = protocol_of(route.object);

@@ -190,6 +190,17 @@ pub(crate) fn speaks_for(theirs: &str, ours: &str) -> bool {
     }
 }
 
+/// Whether two folders are for different clusters, environments or clouds: `clusters/fra` and `clusters/iad`.
+pub(crate) fn are_other_places(one: &str, other: &str) -> bool {
+    fn place(folders: &str) -> Option<&str> {
+        let is_list = |it: &str| ["clusters", "environments", "envs", "overlays", "regions"].contains(&it);
+        let listed = folders.split('/').skip_while(|it| !is_list(it)).nth(1);
+        let cloud = || folders.split('/').find(|it| ["aws", "azure", "gcp"].contains(it));
+        listed.or_else(cloud).filter(|place| !SHARED.contains(place))
+    }
+    place(one).zip(place(other)).is_some_and(|(one, other)| one != other)
+}
+
 /// Whether an environment is called production.
 pub(crate) fn is_for_users(name: &str) -> bool {
     let has = |words: &[&str]| {

@@ -241,7 +241,7 @@ impl Cluster<'_> {
 
 impl WorkloadRef<'_> {
     /// Which half of a blue-green pair it is, by the end of its name.
-    pub fn colour(&self) -> Option<&'static str> {
+    pub(super) fn colour(&self) -> Option<&'static str> {
         let (_, last) = self.object.name().rsplit_once('-')?;
         ["blue", "green"].into_iter().find(|colour| *colour == last)
     }

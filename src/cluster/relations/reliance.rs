@@ -137,11 +137,6 @@ impl Cluster<'_> {
         self.care.delays_most
     }
 
-    /// Whether the owner of a project has switched most of its workloads off, so that one more is no mistake.
-    pub fn parks_most(&self) -> bool {
-        self.care.parks_most
-    }
-
     /// What a finding is about, if that is a workload that is there for its own sake: something elsewhere may say that
     /// somebody relies on it.
     pub(crate) fn open_subject(&self, finding: &Finding) -> Option<WorkloadRef<'_>> {

@@ -1,7 +1,7 @@
 //! Which workloads are there to be tried, by what is written in them: they may be away for a moment.
 
 use super::demand::Demand;
-use super::purpose::{Purpose, is_trial, without_trial};
+use super::purpose::{Purpose, are_other_places, is_trial, without_trial};
 use crate::cluster::platform::data::{DEMOS, OWNERS, matches};
 use crate::cluster::platform::image::Image;
 use crate::cluster::{Cluster, Distance, WorkloadRef};
@@ -13,6 +13,15 @@ impl Cluster<'_> {
         let purpose = self.purposes.of(object);
         let is_trial = || names_environment(object) || self.is_trial_of_another(object);
         if purpose == Purpose::Use && is_trial() { Purpose::Trial } else { purpose }
+    }
+
+    /// Whether two objects are written for different environments or clusters, by the names of their files and folders.
+    pub fn are_for_other_places(&self, one: &Object, other: &Object) -> bool {
+        let is_tried_beside = |tried: &Object, used: &Object| {
+            self.purposes.of_file(tried.span) == Purpose::Trial && self.purposes.is_called_production(used.span)
+        };
+        are_other_places(self.purposes.folder(one.span), self.purposes.folder(other.span))
+            || one.span.source != other.span.source && (is_tried_beside(one, other) || is_tried_beside(other, one))
     }
 
     /// Whether a workload is called as one beside it, and as an environment: `shop-stage` beside `shop`.
@@ -55,6 +64,15 @@ impl Cluster<'_> {
             || self.is_sketch(workload)
             || self.is_on_own_machine(workload)
             || self.has_way_to_fill_in(workload)
+    }
+
+    /// Whether a workload without replicas is meant to have none: most of its project has none, it is the half of a blue-green
+    /// pair without clients, or it is for a site that stands by.
+    pub fn is_parked_on_purpose(&self, workload: WorkloadRef<'_>) -> bool {
+        let mut words = self.purposes.folder(workload.object.span).split(['/', '-', '_']);
+        self.care.parks_most
+            || workload.colour().is_some() && self.exposure_of(workload).is_none()
+            || words.any(|word| ["dr", "failover", "passive", "standby"].contains(&word))
     }
 
     /// Whether clients are to come to a workload through what nobody has yet: the certificate of `ACCOUNT`.

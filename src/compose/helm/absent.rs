@@ -10,7 +10,8 @@ pub fn leans_on(text: &str, name: &str) -> bool {
     let decides = |line: &str| {
         let key = line.split_once(':').map_or("", |(key, _)| key.trim_start_matches([' ', '-']));
         // A variable, or the dot, may carry it anywhere.
-        let is_carried = line.contains(":=") && !line.contains("printf") || line.contains("with ");
+        let is_carried = line.contains(":=") && ![":= and ", ":= or ", "printf"].iter().any(|it| line.contains(it))
+            || line.contains("with ");
         tells(line) || is_carried || ["port", "targetPort", "containerPort", "number", "image"].contains(&key)
     };
     text.contains("import-values:") || text.lines().any(|line| reads(line) && decides(line))

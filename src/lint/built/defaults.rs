@@ -32,7 +32,9 @@ pub(super) fn settle<'f>(found: &mut [Instance], worlds: &[&World], file: impl F
         };
         let is_part = || is_own && plain.templates.len() > 1 && worlds.iter().any(holds_it);
         if is_own && all.iter().any(is_applied) {
-            idle.insert(&plain.name, Severity::Error);
+            // Where only its name says that a file is for production, nobody knows which others are installed.
+            let is_certain = all.iter().any(|it| is_applied(it) && !it.awaits_values);
+            idle.insert(&plain.name, if is_certain { Severity::Error } else { Severity::Warning });
         } else if all.iter().any(|it| values_of(it).is_some() && !it.orders.is_empty()) || is_part() {
             idle.insert(&plain.name, Severity::Warning);
         }

@@ -9,6 +9,10 @@ use crate::rule::{Group, Rule};
 /// Lets a finding be a warning only where somebody relies on what it is about. An error is certain, whoever it hits, but
 /// in the input of a test it is meant, and what was put aside hits nobody.
 pub(in crate::lint) fn weigh(cluster: &Cluster, rule: &Rule, finding: &mut Finding, elsewhere: Elsewhere<'_>) {
+    if cluster.is_partial(finding.subject) {
+        finding.message.push_str("; unless this is merged into an object that is there");
+        (finding.severity, finding.repair) = (Some(Severity::Info), None);
+    }
     grade(cluster, rule, finding, elsewhere);
     // Among many workloads some have to be alone, and no manifest says so.
     let is_info = finding.severity.unwrap_or(rule.severity) == Severity::Info;

@@ -81,8 +81,8 @@ fn near_file<'f>(
     let mut moved = below.filter(|file| file.rsplit('/').next() == Some(name));
     // A folder that is named brings its files along.
     let is_named = |file: &str| {
-        let mut items =
-            text.lines().map(|line| line.trim_start_matches([' ', '-', '.', '/']).trim_end_matches([' ', '/']));
+        let lines = text.lines().map(|line| line.split_once("path: ").map_or(line, |(_, path)| path));
+        let mut items = lines.map(|line| line.trim_start_matches([' ', '-', '.', '/']).trim_end_matches([' ', '/']));
         items.any(|item| item == file || is_below(file, item) && !item.is_empty())
     };
     moved.next().filter(|file| moved.next().is_none() && !is_named(file)).map(str::to_owned)

@@ -52,6 +52,15 @@ pub(super) fn number(at: At<'_>, due: &str) -> Wording {
             return Wording { guessed: true, ..Wording::of(at, &percent, percent.as_str()) };
         }
         yaml::Value::Str(text) if at.name.to_ascii_lowercase().ends_with("seconds") => in_seconds(text),
+        yaml::Value::Str(text)
+            if ["defaultMode", "mode"].contains(&at.name)
+                && text.len() == 3
+                && u32::from_str_radix(text, 8).is_ok() =>
+        {
+            return Wording::only(format!(
+                "write `0{text}` without quotes, if it is octal as for `chmod`; else `{text}`"
+            ));
+        }
         // Without its quotes, "0644" is octal.
         yaml::Value::Str(text) => decimal(text),
         _ => None,

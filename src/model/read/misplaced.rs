@@ -154,7 +154,7 @@ fn amounts(setting: Node<'_>, belongs: &str) -> Option<[Option<Amount>; 2]> {
     Some(amounts)
 }
 
-/// Whether a setting would, where it belongs, stop all pods at once, or wait for somebody to delete them.
+/// Whether a setting would, where it belongs, stop all pods at once, or leave some as they are.
 fn is_drastic(setting: Node<'_>, path: &str, pods: Option<i64>) -> bool {
     let rolling = below(setting, "rollingUpdate").unwrap_or(setting);
     let amount = if path.ends_with(".maxUnavailable") { Some(setting) } else { below(rolling, "maxUnavailable") };
@@ -163,7 +163,10 @@ fn is_drastic(setting: Node<'_>, path: &str, pods: Option<i64>) -> bool {
         Some(Value::Int(number)) => pods.is_some_and(|pods| number >= pods),
         _ => false,
     };
-    is_all || below(setting, "type").is_some_and(|kind| kind.value() != Value::Str("RollingUpdate"))
+    let partition = if path.ends_with(".partition") { Some(setting) } else { below(rolling, "partition") };
+    is_all
+        || partition.is_some_and(|it| it.value() != Value::Int(0))
+        || below(setting, "type").is_some_and(|kind| kind.value() != Value::Str("RollingUpdate"))
 }
 
 /// What a kind refuses of a setting even where it belongs, and whether there is more in the setting.

@@ -24,6 +24,8 @@ pub(crate) struct Purposes {
     is_course: bool,
     /// The numbers of files that are called production, beside others that are not.
     for_users: BTreeSet<u32>,
+    /// Those of files that are called a patch.
+    patches: BTreeSet<u32>,
 }
 
 impl Purposes {
@@ -37,6 +39,7 @@ impl Purposes {
         let mut files: Vec<(Purpose, Arc<str>)> = Vec::new();
         let mut releases = Releases::default();
         let (mut parts_of_course, mut for_users) = (BTreeSet::new(), BTreeSet::new());
+        let mut patches = BTreeSet::new();
         let mut projects: Vec<&str> = Vec::new();
         for (id, source) in (0..).zip(sources.iter()) {
             let project = source.map(|source| source.location().get(..source.project).unwrap_or(""));
@@ -59,6 +62,9 @@ impl Purposes {
             if is_of_users {
                 for_users.insert(id);
             }
+            if file.split(['-', '_', '.']).any(|word| word == "patch") {
+                patches.insert(id);
+            }
             let kept = source.map_or(Purpose::Use, |source| Purpose::of_copy(source.within_project()));
             files.push((last.1.max(by_name).max(kept), Arc::clone(&last.0)));
             releases.add(files.len() - 1, source.map_or("", Source::within_project));
@@ -68,7 +74,7 @@ impl Purposes {
         }
         let teaches = |project: &&str| teaches(project.rsplit('/').next().unwrap_or(project));
         let is_course = parts_of_course.len() >= SEVERAL || !projects.is_empty() && projects.iter().all(teaches);
-        Self { files, tests_included: false, is_course, for_users }
+        Self { files, tests_included: false, is_course, for_users, patches }
     }
 
     /// Takes over what is known about the project as a whole.
@@ -105,6 +111,11 @@ impl Purposes {
     /// Whether the file of a place is called production.
     pub(in crate::cluster) fn is_called_production(&self, place: Span) -> bool {
         self.for_users.contains(&place.source.0)
+    }
+
+    /// Whether the file of a place is called a patch.
+    pub(in crate::cluster) fn is_called_patch(&self, place: Span) -> bool {
+        self.patches.contains(&place.source.0)
     }
 
     /// Whether what is written in one place says something about what is written in another one.

@@ -1,0 +1,85 @@
+//! What an object that is applied beside these, in the same namespace, changes about one of them.
+
+use super::release::lasting;
+use super::select::{Match, matches};
+use crate::cluster::{Cluster, Of, WorkloadRef};
+use crate::finding::Subject;
+use crate::model::{Body, Labels, Object, Selector};
+
+/// What a finding takes for absent.
+#[derive(Copy, Clone, PartialEq, Eq)]
+pub(crate) enum Absent {
+    /// A budget for a workload.
+    Budget,
+    /// An autoscaler for a workload, or for one under a budget.
+    Autoscaler,
+    /// More pods for a selector.
+    Pods,
+    /// Pods that a selector leaves out by their version alone.
+    Version,
+}
+
+impl Absent {
+    /// Whether an object is of a kind that may be it.
+    pub(crate) fn may_be(self, object: &Object) -> bool {
+        matches!(
+            (self, &object.body),
+            (Self::Budget, Body::Budget(_))
+                | (Self::Autoscaler, Body::Autoscaler(_))
+                | (Self::Pods | Self::Version, Body::Workload(_))
+        )
+    }
+}
+
+impl Cluster<'_> {
+    /// The namespace that is written for what a finding is about.
+    pub(crate) fn namespace_of_subject(&self, subject: Subject) -> Option<&str> {
+        self.object(subject.object()?)?.namespace()
+    }
+
+    /// Whether another object of that namespace is what is absent.
+    pub(crate) fn is_supplied(&self, subject: Subject, absent: Absent, other: &Object) -> bool {
+        let Some((id, own)) = subject.object().and_then(|id| Some((id, self.object(id)?))) else { return false };
+        let selects = |selector: Option<&Selector>, pods: &Object| {
+            selector
+                .zip(labels_of(pods))
+                .is_some_and(|(it, labels)| !it.is_empty() && matches(it, labels) == Match::Yes)
+        };
+        match (absent, &other.body) {
+            (Absent::Budget, _) => selects(selector_of(other), own),
+            (Absent::Pods, Body::Workload(parked)) if parked.replicas.known() == Some(&0) => false,
+            (Absent::Pods, _) => {
+                selects(selector_of(own), other) && !self.budget_of(id).is_some_and(|it| it.blocks_always())
+            }
+            (Absent::Version, _) => {
+                !selects(selector_of(own), other) && selects(selector_of(own).map(lasting).as_ref(), other)
+            }
+            (Absent::Autoscaler, Body::Autoscaler(body)) => {
+                let target = body.target.as_ref().and_then(|target| target.name.known());
+                let least = (Of { id: 0, object: other, body: body.as_ref() }).minimum();
+                let has_more = |it: WorkloadRef<'_>| {
+                    target.is_some_and(|name| name == it.object.name()) && least > self.replicas_of(it).lowest
+                };
+                let budget = self
+                    .budget_of(id)
+                    .filter(|budget| budget.fewest_to_spare().is_some_and(|enough| least >= Some(enough)));
+                budget.into_iter().flat_map(|it| self.workloads_of_budget(it)).chain(self.workload(id)).any(has_more)
+            }
+            (Absent::Autoscaler, _) => false,
+        }
+    }
+}
+
+fn selector_of(object: &Object) -> Option<&Selector> {
+    match &object.body {
+        Body::Budget(budget) => budget.selector.as_ref(),
+        Body::Service(service) => service.selector.as_ref(),
+        Body::Workload(workload) => workload.selector.as_ref(),
+        _ => None,
+    }
+}
+
+fn labels_of(object: &Object) -> Option<&Labels> {
+    let Body::Workload(workload) = &object.body else { return None };
+    workload.template.as_ref().map(|template| &template.labels)
+}

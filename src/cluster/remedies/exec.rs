@@ -1,0 +1,105 @@
+//! How a program takes the place of the shell that starts it.
+
+use crate::cluster::{Cluster, Process};
+use crate::repair::Repair;
+
+/// What `exec` is not to be written in front of: a shell would stay process 1 as well, and a last request may only tell
+/// somebody that the server has ended.
+const NO_SERVERS: &[&str] = &["ash", "bash", "curl", "dash", "sh", "wget", "zsh"];
+
+/// What only a shell can run. Behind `exec` it is looked for as a file, and the container ends.
+const BUILTINS: &[&str] = &["builtin", "command", "eval", "read", "time"];
+
+impl Cluster<'_> {
+    /// Whether others of its pod may need a program for as long as they stop. Its shell keeps it there until then.
+    pub fn is_kept_for_siblings(&self, process: &Process<'_>) -> bool {
+        let container = process.container;
+        self.containers(container.workload).nth(1).is_some()
+            && container.name() != container.workload.object.name()
+            && !self.is_exposed(container)
+            && !self.has_hook(container)
+    }
+}
+
+impl Process<'_> {
+    /// The shell's script with `exec` before its last command, where that is simple.
+    pub fn hand_over(&self) -> Option<Repair> {
+        let program = self.entry.command.first().filter(|_| self.entry.shell.is_some() && self.starter.is_none())?;
+        if NO_SERVERS.contains(&program.rsplit('/').next().unwrap_or(program)) || BUILTINS.contains(&program.as_str()) {
+            return None;
+        }
+        // The shell's name and `-c` may be in `command`, and the script in `args`.
+        let lists = self.container.container.command.iter().chain(&self.container.container.args);
+        let mut words =
+            lists.flat_map(|list| (0..).zip(list.iter()).map(move |(index, word)| (list, index, word.known())));
+        let is_flag = |word: &String| word.starts_with('-') && !word.starts_with("--") && word.contains('c');
+        words.find(|(.., word)| word.is_some_and(is_flag))?;
+        let (list, index, script) = words.find(|(.., word)| word.is_none_or(|word| !word.starts_with('-')))?;
+        let script = with_exec(script?, program)?;
+        let repair = Repair::safe("let the program take the place of the shell").risky_if(self.may_be_function());
+        Some(repair.splice(list.span, index..index + 1, vec![script.into()]))
+    }
+
+    /// Whether a file that its script reads may have made it a function, which cannot take the shell's place.
+    pub fn may_be_function(&self) -> bool {
+        let reads =
+            |command: &str| command.split_whitespace().next().is_some_and(|first| [".", "source"].contains(&first));
+        self.entry.command.first().is_some_and(|program| !program.contains('/'))
+            && self.scripts().flat_map(|script| script.split([';', '&', '\n'])).any(reads)
+    }
+
+    /// Whether a comment in its script speaks of `exec`: its author has thought of that, and goes without.
+    pub fn declines_exec(&self) -> bool {
+        let mut comments = self.scripts().flat_map(str::lines).filter_map(|line| line.trim_start().strip_prefix('#'));
+        comments.any(|comment| comment.split(|c: char| !c.is_ascii_alphabetic()).any(|word| word == "exec"))
+    }
+
+    /// Whether another program reads what it prints. In front of such a pipeline, `exec` replaces no shell.
+    pub fn is_piped(&self) -> bool {
+        self.rest().is_some_and(|rest| rest.split([';', '\n']).next().is_some_and(|call| call.contains(" | ")))
+    }
+
+    /// Whether its script ends with it.
+    pub fn is_last(&self) -> bool {
+        let is_all = |rest: String| !rest.trim_end().replace(">&", "").contains(['&', '|', ';', '\n']);
+        self.starter.map_or_else(|| self.rest().is_some_and(is_all), |starter| starter.is_last)
+    }
+
+    /// What follows the name of the program in its script.
+    fn rest(&self) -> Option<String> {
+        let program = self.entry.command.first()?;
+        let behind = |script: &str| {
+            let is_word = |at: &usize| {
+                script.get(..*at).is_some_and(|it| it.is_empty() || it.ends_with([' ', '\t', '\n', ';', '&']))
+            };
+            let at = script.rmatch_indices(program.as_str()).map(|(at, _)| at).find(is_word)?;
+            Some(script.get(at + program.len()..)?.replace("\\\n", " "))
+        };
+        self.scripts().filter_map(behind).last()
+    }
+
+    fn scripts(&self) -> impl Iterator<Item = &str> {
+        self.container.container.words().flatten().chain(self.entry.file.as_deref())
+    }
+}
+
+/// A script whose last command, a program with plain arguments, takes the shell's place.
+fn with_exec(script: &str, program: &str) -> Option<String> {
+    let whole = script.trim_end();
+    let start = ["&&", ";", "\n"].iter().filter_map(|end| Some(whole.rfind(end)? + end.len())).max().unwrap_or(0);
+    let last = whole.get(start..)?;
+    let command = last.trim_start();
+    let plain = !command.contains(['|', '&', '<', '>', '(', ')', '{', '}', '`', '#', '\\', '\'', '"']);
+    // What stands in quotes or in a block before it may go on here.
+    let before = whole.get(..start)?;
+    let closed = !before.contains(['\'', '"', '`', '(', '{', '|', '\\', '#'])
+        && !before.split_whitespace().any(|word| matches!(word, "if" | "for" | "while" | "until" | "case" | "trap"));
+    let named = command.split_whitespace().next() == Some(program);
+    // What runs in the background is killed when the program ends.
+    let is_alone = !before.replace("&&", "").replace(">&", "").contains('&');
+    (plain && closed && named && is_alone).then(|| {
+        let blanks = last.len() - command.len();
+        let (head, tail) = script.split_at(start + blanks);
+        format!("{head}exec {tail}")
+    })
+}

@@ -1,0 +1,80 @@
+//! Kustomizations that are applied side by side to one namespace: what one lacks may be in another one, as budgets that a
+//! platform keeps for all. That takes findings away, and brings none.
+
+use std::sync::OnceLock;
+
+use foldhash::HashMap;
+
+use crate::cluster::{Absent, Cluster, Purpose, are_other_places};
+use crate::lint::project::Found;
+use crate::lint::worlds::Worlds;
+use crate::lint::worlds::world::World;
+use crate::model::{Body, Object};
+
+/// What the findings of rules take for absent.
+const ASSUMED: &[(&str, Absent)] = &[
+    ("missing-pdb", Absent::Budget),
+    ("pdb-blocks-eviction", Absent::Autoscaler),
+    ("pdb-blocks-eviction", Absent::Pods),
+    ("pdb-selects-nothing", Absent::Pods),
+    ("quorum-pdb-too-loose", Absent::Budget),
+    ("selector-volatile-label", Absent::Version),
+    ("service-selects-nothing", Absent::Pods),
+    ("service-selects-version", Absent::Version),
+    ("single-replica", Absent::Autoscaler),
+];
+
+/// With how many objects of its namespace a finding is compared.
+const MOST: usize = 1000;
+
+/// Objects of one kind by their namespaces, each with its world.
+type ByNamespace<'w> = HashMap<&'w str, Vec<(&'w World, &'w Object)>>;
+
+/// All that kustomizations build.
+pub(super) struct Fellows<'w> {
+    worlds: Option<&'w Worlds>,
+    /// For each kind of absence; made when first asked for.
+    objects: [OnceLock<ByNamespace<'w>>; 4],
+}
+
+impl<'w> Fellows<'w> {
+    pub(super) fn new(worlds: Option<&'w Worlds>) -> Self {
+        Self { worlds, objects: Default::default() }
+    }
+
+    /// Whether another kustomization has what a finding in a world takes for absent.
+    pub(super) fn answer(&self, world: &World, cluster: &Cluster<'_>, (rule, finding): &Found) -> bool {
+        ASSUMED.iter().filter(|(id, _)| *id == rule.id).any(|(_, absent)| {
+            let others =
+                cluster.namespace_of_subject(finding.subject).and_then(|it| self.that_may_be(*absent)?.get(it));
+            let mut others = others.into_iter().flatten().take(MOST);
+            others.any(|(other, object)| {
+                cluster.is_supplied(finding.subject, *absent, object) && are_fellows(world, other)
+            })
+        })
+    }
+
+    fn that_may_be(&self, absent: Absent) -> Option<&ByNamespace<'w>> {
+        Some(self.objects.get(absent as usize)?.get_or_init(|| {
+            let mut found = ByNamespace::default();
+            for world in self.worlds.into_iter().flat_map(Worlds::built).filter(|world| !world.rendering.is_chart) {
+                let objects = world.file.objects.iter().filter(|object| absent.may_be(object));
+                for (namespace, object) in objects.filter_map(|it| Some((it.namespace()?, it))) {
+                    found.entry(namespace).or_default().push((world, object));
+                }
+            }
+            found
+        }))
+    }
+}
+
+/// Whether two worlds may be applied together. Those that share a workload or a file take one another's place.
+fn are_fellows(one: &World, other: &World) -> bool {
+    fn workloads(world: &World) -> impl Iterator<Item = &str> {
+        world.file.objects.iter().filter(|it| matches!(it.body, Body::Workload(_))).map(Object::name)
+    }
+    !workloads(one).any(|name| workloads(other).any(|theirs| theirs == name))
+        && one.rendering.inputs.intersection(&other.rendering.inputs).all(|id| one.rendering.orders.contains(id))
+        && !are_other_places(&one.rendering.name, &other.rendering.name)
+        && Purpose::of(&other.file.source) <= Purpose::of(&one.file.source)
+}
