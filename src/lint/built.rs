@@ -105,6 +105,7 @@ impl Project<'_> {
             same
         });
         leave_one_cause(&mut found);
+        help::mind_loops(&mut found, |id| self.file(id).is_some_and(File::is_template));
         follow_production(&mut found, worlds);
         defaults::settle(&mut found, worlds, |id| self.file(id));
         found
@@ -189,7 +190,6 @@ impl Project<'_> {
             project.cluster.promise(recipes.min().filter(|_| !config.names_version));
             let mut found =
                 run(&project.cluster, config, |rule| !RUNS_LAST.contains(&rule.id), &elsewhere, &in_turn, &|_| {});
-            found.retain(|found| !fellows.answer(first, &project.cluster, found));
             found.retain(|(rule, finding)| {
                 let is_beside = |world: &&World| {
                     let orders = world.rendering.orders.iter().filter_map(|id| self.file(*id));
@@ -219,7 +219,10 @@ impl Project<'_> {
             for (found, (_, path, _)) in found.into_iter().zip(located) {
                 let container = project.cluster.container_name(found.1.subject);
                 let reason = weigh::reason(&project.cluster, found.0, &found.1, &elsewhere);
-                let is_news = |(carrier, _): &(&Carrier<'_>, _)| !(blames_patches && carrier.is_left_by_patch(&found));
+                let is_news = |(carrier, _): &(&Carrier<'_>, _)| {
+                    !(blames_patches && carrier.is_left_by_patch(&found)
+                        || fellows.answer(carrier.world, &project.cluster, &found))
+                };
                 let carried = carriers.iter().zip(&shared).filter(is_news).map(|(carrier, shared)| {
                     let mut instance = carrier.carry(&found, container.clone(), &path, shared);
                     if let Some(reliance) = &reason {

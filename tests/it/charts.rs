@@ -343,6 +343,12 @@ fn a_chart_that_lies_packed_beside_its_folder_is_one() {
     assert!(packed.unwrap().status.success());
     let report = report(project.path(), &["--isolated", "--select", "missing-prestop-delay"]);
     assert_eq!(found(&report), "charts/api/templates/web.yaml:9 missing-prestop-delay\n");
+    // Helm by itself takes either.
+    write(
+        "charts/api/templates/web.yaml",
+        &WEB.replace("ports: [{c", "lifecycle: {preStop: {sleep: {seconds: 9}}}, ports: [{c"),
+    );
+    assert!((0..12).all(|_| severities(&project, "missing-prestop-delay").is_empty()));
 }
 
 #[test]
@@ -428,6 +434,17 @@ fn templates_may_lie_in_another_folder_of_that_name() {
     write("templates/web/templates/all.yaml", WEB);
     let report = report(project.path(), &["--isolated", "--select", "missing-prestop-delay"]);
     assert_eq!(found(&report), "templates/web/templates/all.yaml:9 missing-prestop-delay\n");
+}
+
+#[test]
+fn no_port_is_advised_for_all_that_a_loop_prints() {
+    let Some((project, write)) = begin_chart("") else { return };
+    let each = WEB.replace("web}", "\"web{{ . }}\"}").replace("80}", "{{ . }} }");
+    for (ports, warns) in [("8001", false), ("8001 8002", true)] {
+        write("templates/web.yaml", &format!("{{{{- range list {ports} }}}}\n---\n{each}\n{{{{- end }}}}\n"));
+        let report = report(project.path(), &["--isolated", "--select", "missing-readiness-probe"]);
+        assert_eq!(report["diagnostics"][0]["help"].as_str().unwrap().contains("from the values of each"), warns);
+    }
 }
 
 #[test]

@@ -33,7 +33,7 @@ impl Copy {
     pub(super) fn plain(layout: &Layout, instead: Instead<'_>) -> io::Result<Self> {
         let Instead { own, without, texts } = instead;
         let has_new_text = layout.templates.iter().any(|file| texts.get(file).is_some());
-        if !layout.gets_charts() && own.is_none() && without.is_empty() && !has_new_text {
+        if !layout.gets_charts() && layout.unpacked.is_empty() && own.is_none() && without.is_empty() && !has_new_text {
             return Ok(Self { _scratch: None, chart: layout.folder.clone() });
         }
         let write = |from: &Path, to: &Path| {

@@ -39,7 +39,7 @@ pub(super) struct Layout {
     pub(super) absent: Vec<String>,
     /// Charts in it that are packed.
     packed: Vec<PathBuf>,
-    /// Those of them that lie beside it now.
+    /// Packed ones that are there as folders, too.
     pub(super) unpacked: Vec<PathBuf>,
     /// As `Chart.yaml` calls it: Helm names templates by it.
     chart: String,
@@ -175,7 +175,14 @@ impl Layout {
             .collect();
         if below.is_empty() {
             let is_packed = |file: &PathBuf| file.extension().is_some_and(|extension| extension == "tgz");
-            self.packed = files_in(&folder.join("charts")).into_iter().filter(is_packed).collect();
+            // Of a chart that is there in both ways Helm takes either, by chance. People edit the folder.
+            let is_open = |file: &PathBuf| {
+                let name = crate::cli::paths::name_of(file);
+                let mut versions = inside.iter().filter_map(|(_, open)| name.strip_prefix(&format!("{}-", open.name)));
+                versions.any(|version| version.trim_start_matches('v').starts_with(|it: char| it.is_ascii_digit()))
+            };
+            (self.unpacked, self.packed) =
+                files_in(&folder.join("charts")).into_iter().filter(is_packed).partition(is_open);
             for dependency in &recipe.dependencies {
                 let is_there = |(_, inner): &(PathBuf, Recipe)| inner.name == dependency.name;
                 let packed = self.packed.iter().any(|file| {

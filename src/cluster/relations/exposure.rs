@@ -147,8 +147,12 @@ impl Cluster<'_> {
     ) -> Option<Of<'c, Service>> {
         // Many Services may select many workloads, so the question that takes longer is asked of few.
         let mut nearest: Option<(Distance, Of<'c, Service>)> = None;
+        let preview = workload.strategy.blue_green.as_ref().and_then(|it| it.preview_service.known());
         for service in self.services_of(workload) {
-            let distance = self.distance(service.object, workload.object);
+            // Clients come by the active one.
+            let is_preview = preview.is_some_and(|name| name == service.object.name());
+            let distance =
+                if is_preview { Distance::Elsewhere } else { self.distance(service.object, workload.object) };
             if nearest.is_none_or(|(least, _)| distance < least) && leads(service) {
                 nearest = Some((distance, service));
                 if distance == Distance::File {

@@ -5,14 +5,14 @@ use std::cmp::Reverse;
 use foldhash::HashMap;
 
 use super::carry::Carrier;
-use super::nulls;
+use super::{Instance, nulls};
 use crate::cluster::{NO_MINIMUM, is_kustomization};
 use crate::compose::{Offer, Remark, SELECTOR};
 use crate::finding::Label;
 use crate::lint::{File, locate};
 use crate::model::{Body, Field, Object};
 use crate::repair::Repair;
-use crate::source::Span;
+use crate::source::{SourceId, Span};
 use crate::yaml::indentation;
 
 impl Carrier<'_> {
@@ -161,6 +161,20 @@ impl Carrier<'_> {
         };
         let offer = self.world.rendering.offers.iter().filter(fits).min_by_key(distance)?;
         Some(Label { span: offer.place, message: offer.message.clone() })
+    }
+}
+
+/// Warns where one line of a template prints containers that need different probes. `found` is sorted by place and rule.
+pub(super) fn mind_loops(found: &mut [Instance], is_template: impl Fn(SourceId) -> bool) {
+    let place = |one: &Instance| (one.found.1.span, one.found.0.id);
+    for all in found.chunk_by_mut(|a, b| place(a) == place(b)) {
+        let Some(Instance { found: (rule, first), .. }) = all.first() else { continue };
+        let differ = || all.iter().any(|other| other.found.1.help != first.help);
+        if rule.id == "missing-readiness-probe" && differ() && is_template(first.span.source) {
+            for help in all.iter_mut().filter_map(|one| one.found.1.help.as_mut()) {
+                help.push_str("; this line prints other containers, too: take the port from the values of each");
+            }
+        }
     }
 }
 

@@ -279,7 +279,8 @@ fn says_so<'t>(lines: impl Iterator<Item = (Span, &'t str)>) -> Option<Span> {
 fn protects_the_only_one<P: Copy>(words: &[(P, &str)]) -> Option<P> {
     let text = words.iter().map(|(_, word)| word.to_lowercase()).collect::<Vec<_>>().join(" ");
     let is_open = ["todo", "fixme", "at least"].iter().any(|mark| text.contains(mark));
-    let is_said = text.contains("drain protection") && ONE.iter().any(|one| text.contains(one));
+    let is_said = ["drain protection", "prevent voluntary"].iter().any(|it| text.contains(it))
+        && ONE.iter().any(|one| text.contains(one));
     words.first().filter(|_| is_said && !is_open).map(|(place, _)| *place)
 }
 
