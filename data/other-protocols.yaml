@@ -5,6 +5,9 @@
 - {name: amqp, port: 5672, source: "https://www.iana.org/assignments/service-names-port-numbers"}
 - {name: amqps, port: 5671, source: "https://www.iana.org/assignments/service-names-port-numbers"}
 - {name: cql, port: 9042, source: "https://cassandra.apache.org/doc/latest/cassandra/managing/configuration/cass_yaml_file.html"}
+- {name: fastcgi, source: "https://www.php.net/manual/en/install.fpm.php"}
+- {name: fcgi, source: "https://www.php.net/manual/en/install.fpm.php"}
+- {name: fpm, source: "https://www.php.net/manual/en/install.fpm.php"}
 - {name: ftp, port: 21, source: "https://www.iana.org/assignments/service-names-port-numbers"}
 - {name: imap, port: 143, source: "https://www.iana.org/assignments/service-names-port-numbers"}
 - {name: imaps, port: 993, source: "https://www.iana.org/assignments/service-names-port-numbers"}

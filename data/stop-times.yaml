@@ -5,6 +5,7 @@
 # shows        flags and variables that only it takes: they tell what an image's own command runs
 # runtime      what it needs: a container that runs something else does not read these settings
 # time         where it is told the time: `flags`, `variables`, and `keys` of its files with all that is above them
+# delay        where it is told to wait before that time begins
 # unless       where it is told not to wait at all, by the value `is`
 # profile      where it is told which parts of its files hold, and the `default`
 # profile_key  what stands in front of a key that is for the profile `*`
@@ -30,7 +31,7 @@
   source: https://docs.gunicorn.org/en/stable/settings.html#graceful-timeout; https://gunicorn.org/configure
 - name: Uvicorn
   runs: [uvicorn]
-  shows: [--timeout-graceful-shutdown]
+  shows: [--timeout-graceful-shutdown, UVICORN_TIMEOUT_GRACEFUL_SHUTDOWN]
   time: {flags: [--timeout-graceful-shutdown], variables: [UVICORN_TIMEOUT_GRACEFUL_SHUTDOWN]}
   source: https://www.uvicorn.org/settings/#timeouts
 - name: Hypercorn
@@ -57,6 +58,7 @@
 - name: Quarkus
   runtime: java
   time: {flags: [-Dquarkus.shutdown.timeout], variables: [QUARKUS_SHUTDOWN_TIMEOUT], keys: [quarkus.shutdown.timeout]}
+  delay: {flags: [-Dquarkus.shutdown.delay], variables: [QUARKUS_SHUTDOWN_DELAY], keys: [quarkus.shutdown.delay]}
   profile: {flags: [-Dquarkus.profile], variables: [QUARKUS_PROFILE], keys: [quarkus.profile], default: prod}
   profile_key: "%*."
   options: [JDK_JAVA_OPTIONS, JAVA_TOOL_OPTIONS]

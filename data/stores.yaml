@@ -236,6 +236,13 @@
   folders: [/var/opt/mssql]
   source: https://github.com/helm/charts/issues/9361
 
+- name: Cassandra
+  images: [cassandra]
+  servers: [cassandra]
+  folders: [/var/lib/cassandra]
+  without: [cqlsh, nodetool]
+  source: https://github.com/docker-library/docs/blob/005e14928067297469820349a57c116266e174d5/cassandra/content.md
+
 - name: ScyllaDB
   images: [scylladb/scylla]
   servers: [scylla, docker-entrypoint.py]

@@ -75,6 +75,7 @@ pub use relations::select::Match;
 pub use relations::server_side::ServerSideApplier;
 pub use relations::webhooks::SelfBlocking;
 pub(crate) use relations::{is_patch, is_whole};
+pub(crate) use remedies::GRACE;
 pub(crate) use remedies::evictions::NO_MINIMUM;
 pub use remedies::selector::{select_new, select_own};
 pub use remedies::{allow, set_here, unquoted};
@@ -143,6 +144,8 @@ pub struct Cluster<'o> {
     from_localhost: OnceLock<Vec<u32>>,
     /// The workloads whose selectors miss their own pods.
     mislabelled: OnceLock<Vec<u32>>,
+    /// The workloads that an autoscaler may turn out to be for.
+    scaled_later: OnceLock<HashSet<u32>>,
     /// The ServiceMonitors.
     monitors: OnceLock<ByFolder>,
     /// The APIServices.
@@ -299,6 +302,7 @@ impl<'o> Cluster<'o> {
             owner: Owner::default(),
             own_syncs: HashMap::default(),
             mislabelled: OnceLock::new(),
+            scaled_later: OnceLock::new(),
             monitors: OnceLock::new(),
             api_services: OnceLock::new(),
             from_localhost: OnceLock::new(),

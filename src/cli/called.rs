@@ -49,7 +49,7 @@ const BEGINNINGS: &[&str] = &[
 const BUILDERS: &[&str] = &["kustomize", "kubectl", "oc", "helm", "skaffold"];
 
 /// Programs that change manifests.
-const EDITORS: &[&str] = &["jsonnet", "sed", "yq"];
+const EDITORS: &[&str] = &["envsubst", "jsonnet", "sed", "yq"];
 
 /// What builders are told to do.
 const VERBS: &[&str] = &["apply", "build", "create", "diff", "install", "kustomize", "replace", "template", "upgrade"];
@@ -222,7 +222,7 @@ fn folders_above<'p>(manifest: &'p Path, top: &'p Path) -> impl Iterator<Item = 
 
 /// Whether a path means a file, from some folder.
 fn may_lead_to(path: &str, location: &str) -> bool {
-    let path = path.trim_start_matches("../").trim_start_matches("./");
+    let path = path.trim_start_matches("../").trim_start_matches("./").trim_end_matches('/');
     location.strip_suffix(path).is_some_and(|above| above.ends_with('/'))
 }
 

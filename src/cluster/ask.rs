@@ -240,7 +240,8 @@ impl Cluster<'_> {
         &'c self,
         workload: WorkloadRef<'c>,
     ) -> impl Iterator<Item = (&'c crate::model::Claim, Of<'c, PersistentVolumeClaim>)> {
-        let candidates = self.relations.claims.targets_of(workload.id);
+        let lender = self.relations.templates.targets_of(workload.id).first().filter(|_| workload.template.is_none());
+        let candidates = self.relations.claims.targets_of(*lender.unwrap_or(&workload.id));
         let claims = self.template_of(workload).map_or(&[][..], |template| &template.spec.claims);
         claims.iter().filter_map(move |volume| {
             let name = volume.name.known()?;

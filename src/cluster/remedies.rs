@@ -27,7 +27,8 @@ use crate::model::{
 use crate::repair::{Repair, Value};
 use crate::source::Span;
 
-const GRACE: &str = "terminationGracePeriodSeconds";
+/// The field of the grace period.
+pub(crate) const GRACE: &str = "terminationGracePeriodSeconds";
 
 impl Cluster<'_> {
     /// A longer grace period. Safe, except where it would not be granted.
@@ -136,10 +137,12 @@ impl Cluster<'_> {
     /// Whether a hook does more than to sleep in a pod with data: it may leave its cluster, or tidy up. No fix lets such a one run
     /// for the first time.
     pub fn hook_may_cost_data(&self, container: ContainerRef<'_>) -> bool {
-        let mut volumes = self.template_of(container.workload).into_iter().flat_map(|template| &template.spec.volumes);
-        !self.hook_only_sleeps(container)
-            && (self.keeps_data(container.workload)
-                || volumes.any(|it| matches!(it.storage, Storage::Claim | Storage::Other)))
+        !self.hook_only_sleeps(container) && self.has_data(container.workload)
+    }
+
+    fn has_data(&self, workload: WorkloadRef<'_>) -> bool {
+        let mut volumes = self.template_of(workload).into_iter().flat_map(|template| &template.spec.volumes);
+        self.keeps_data(workload) || volumes.any(|it| matches!(it.storage, Storage::Claim | Storage::Other))
     }
 
     /// A repair that leaves time after a delay also where a probe has the container stopped, and has a grace period of its

@@ -200,8 +200,30 @@ impl Draft<'_, '_> {
         }
         let last = bytes(mapping.text_span());
         let end = trimmed_end(self.text, last.start, last.end);
-        let end = line_end(self.text, end);
+        let end = self.below_comments(line_end(self.text, end), column);
         self.edit(end..end, format!("{}{indent}{line}", self.look.line_break));
+    }
+
+    /// The end of the comments behind a line that would go on with the value of a key in some column: somebody may switch them
+    /// on, as a script does that blanks `#PROD#`.
+    fn below_comments(&self, mut end: usize, column: usize) -> usize {
+        let mut start = next_line(self.text, end);
+        for line in self.text.get(start..).unwrap_or("").split_inclusive('\n') {
+            if let Some(comment) = line.trim_start().strip_prefix('#') {
+                let marked = comment.trim_start_matches(char::is_alphabetic).strip_prefix('#');
+                let marked = marked.filter(|_| !comment.starts_with('#'));
+                let content = marked.unwrap_or(comment).trim_start_matches(' ');
+                let own = (line.len() - content.len()).saturating_sub(if marked.is_some() { 0 } else { "# ".len() });
+                if own < column || own == column && !content.starts_with("- ") {
+                    break;
+                }
+                end = line_end(self.text, start);
+            } else if !line.trim().is_empty() {
+                break;
+            }
+            start += line.len();
+        }
+        end
     }
 
     /// The start of the comments that stand right above a line, in its column.

@@ -383,7 +383,7 @@ impl File {
                 }
             }
         }
-        if let Some(at) = classify::ytt_code(document).or_else(|| classify::terraform_code(document)) {
+        if let Some(at) = classify::code(document) {
             self.trouble.get_or_insert((range.start + to_u32(at), Reason::Template));
             self.note_template(id, document, &range, number);
             return;

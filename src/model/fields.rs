@@ -36,6 +36,7 @@ impl Mapping {
 
 const ONLY_DEPLOYMENTS: &str = "only a Deployment has it";
 const ONLY_STATEFUL_SETS: &str = "only a StatefulSet has it";
+const ONLY_WORKLOADS: &str = "only a workload has it; a patch for one needs its `kind` in `target` instead";
 const NEVER_SURGES: &str = "a StatefulSet starts no pod before the old one is gone";
 
 /// A mapping of a custom resource, whose names are its definition's business.
@@ -354,7 +355,8 @@ pub(super) static SERVICE_PORT: Mapping = Mapping::new(
 pub(super) static BUDGET: Mapping = Mapping::new(
     &["maxUnavailable", "minAvailable", "selector", "unhealthyPodEvictionPolicy"],
     &[(&LABEL_SELECTOR, "`selector`")],
-);
+)
+.without(&[("replicas", ONLY_WORKLOADS), ("strategy", ONLY_WORKLOADS), ("template", ONLY_WORKLOADS)]);
 pub(super) static AUTOSCALER: Mapping = Mapping::new(
     &["behavior", "maxReplicas", "metrics", "minReplicas", "scaleTargetRef", "targetCPUUtilizationPercentage"],
     &[],

@@ -4,7 +4,7 @@ use crate::yaml::{Entries, Node, Style, Value};
 
 /// Whether a string that should be free text (a name, an image, a label) holds a placeholder: `${X}`, `$(X)`, `$X`,
 /// `{{ x }}`, `{x}`, `_{_X_}_`, `@X@`, `%X%`, `%(x)s`, `%s`, `:x:`, `<x>`, `<path:x#y>`, `[[ x ]]`, `((x))`, `__X__`, or as a whole
-/// `your-app`, `replace_name` or `<whatever is to stand here>`.
+/// `your-app`, `replace_name`, `ENC[what SOPS decrypts]` or `<whatever is to stand here>`.
 pub(super) fn in_text(text: &str) -> bool {
     // Most texts have no such mark. All bytes are looked at, which many at a time are faster than to stop at the first.
     let has = |marks: fn(u8) -> bool| text.bytes().fold(false, |any, byte| any | marks(byte));
@@ -15,8 +15,9 @@ pub(super) fn in_text(text: &str) -> bool {
     let variable =
         text.strip_prefix('$').is_some_and(|name| name.starts_with(|c: char| c.is_ascii_alphabetic() || c == '_'));
     variable
-        || pairs().any(|pair| matches!(pair, b"${" | b"$(" | b"{{" | b"[[" | b"<%" | b"#{" | b"%(" | b"%s"))
-        || is_enclosed(text, '@', '@', is_constant)
+        || pairs()
+            .any(|pair| matches!(pair, b"${" | b"$(" | b"{{" | b"[[" | b"<%" | b"<+" | b"%{" | b"#{" | b"%(" | b"%s"))
+        || is_enclosed(text, '@', '@', |word| is_word(word) && !word.contains(' '))
         || is_enclosed(text, '%', '%', is_constant)
         || is_enclosed(text, '<', '>', is_word)
         || is_enclosed(text, '<', '>', |word| word.starts_with("path:"))
@@ -28,7 +29,7 @@ pub(super) fn in_text(text: &str) -> bool {
             .is_some_and(|(_, rest)| rest.split_once("__").is_some_and(|(word, _)| is_constant(word)))
         || text.strip_prefix("__").is_some_and(|rest| rest.contains("__"))
         || text.starts_with("your-")
-        || ["your_", "replace_"].iter().any(|start| text.starts_with(start))
+        || ["your_", "replace_", "ENC["].iter().any(|start| text.starts_with(start))
         || has_word_in_colons(text)
 }
 
@@ -45,9 +46,14 @@ pub(crate) fn has_word_in_colons(text: &str) -> bool {
 
 /// Whether a word of a command holds a placeholder. `${X}`, `$X` and `$(X)` are the shell's or the kubelet's there.
 pub(super) fn in_command(word: &str) -> bool {
-    let is_token = |rest: &str| ["__", "#{", "<path:"].iter().any(|mark| rest.starts_with(mark));
+    let is_marked = |rest: &str| {
+        let name = rest.strip_prefix(['<', '%', '{']).and_then(|inner| inner.split_once(['>', '%', '}']));
+        ["__", "#{", "<path:", "<%", "<+", "ENC["].iter().any(|mark| rest.starts_with(mark))
+            || name.is_some_and(|(name, _)| name.len() > 2 && is_constant(name))
+    };
     // Elsewhere in a script these may be its own.
-    word.split("sleep ").any(is_token)
+    word.split("sleep ").any(is_marked)
+        || word.starts_with("${") && word.contains(":=") && !word.contains(' ')
         || word.contains("{{") && word.contains("}}")
         || is_enclosed(word, '@', '@', is_constant)
 }
@@ -101,8 +107,13 @@ fn is_enclosed(text: &str, open: char, close: char, inside: fn(&str) -> bool) ->
     })
 }
 
+/// Whether a word is one that `sed` puts something else in place of: `ACTIVE_COLOR`.
+pub(crate) fn is_token(word: &str) -> bool {
+    is_constant(word) && word.contains('_')
+}
+
 /// Whether a word is written as constants are: `SHOP_NAME`.
-pub(crate) fn is_constant(word: &str) -> bool {
+fn is_constant(word: &str) -> bool {
     word.starts_with(|c: char| c.is_ascii_uppercase())
         && word.bytes().all(|byte| matches!(byte, b'A'..=b'Z' | b'0'..=b'9' | b'_' | b'-' | b'.'))
 }

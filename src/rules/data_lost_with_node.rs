@@ -5,7 +5,7 @@ use crate::words::{kubectl, list};
 
 pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
     for workload in cluster.workloads().filter(WorkloadRef::is_stateful) {
-        let Some(class) = cluster.node_local_claims(workload) else { continue };
+        let Some(folder) = cluster.data_on_nodes(workload) else { continue };
         let Some(members) = cluster.replicas_of(workload).lowest.filter(|members| *members >= 2) else { continue };
         if cluster.keeps_data_in_bucket(workload) {
             continue;
@@ -13,7 +13,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         // A budget holds an upgrade at the second member: it is the last guard of the data.
         if !cluster.certainly_without_budget(workload) || cluster.stray_budget_of(workload).is_some() {
             if cluster.is_live(workload.id) {
-                out.push(held(workload, class.place(), &cluster.nodes_of([workload].into_iter())));
+                out.push(held(workload, folder, &cluster.nodes_of([workload].into_iter())));
             }
             continue;
         }
@@ -26,7 +26,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
                 ),
             )
             .label("no PodDisruptionBudget")
-            .because(class.place(), "a folder of one node")
+            .because(folder, "a folder of one node")
             .help(cluster.guard(workload).0)
             .about(workload.subject()),
         );
@@ -34,7 +34,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
 }
 
 /// Whoever looks at a cluster wants to know which nodes cannot just be replaced, also where a budget stops that half-way.
-fn held(workload: WorkloadRef<'_>, class: Span, nodes: &[String]) -> Finding {
+fn held(workload: WorkloadRef<'_>, folder: Span, nodes: &[String]) -> Finding {
     let nodes = if nodes.is_empty() { String::new() } else { format!(", {}", list(nodes)) };
     Finding::at(
         workload.object.title(),
@@ -44,7 +44,7 @@ fn held(workload: WorkloadRef<'_>, class: Span, nodes: &[String]) -> Finding {
         ),
     )
     .label("its data does not move")
-    .because(class, "a folder of one node")
+    .because(folder, "a folder of one node")
     .help(format!("copy the data of each member to a new node before its old one goes, or let nodes reboot in place\n  {} get pods -o wide", kubectl(workload.object)))
     .about(workload.subject())
 }

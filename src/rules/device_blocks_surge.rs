@@ -4,11 +4,14 @@ use crate::finding::{Finding, Severity};
 pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
     for workload in cluster.workloads() {
         let waits = |surge: i64, unavailable: i64| surge > 0 && unavailable == 0;
-        let numbers = cluster.rollouts_of(workload).find(|numbers| waits(numbers.surge, numbers.unavailable));
+        let on_node = cluster.rollout_at(workload, 1).filter(|_| workload.is_per_node());
+        let numbers =
+            cluster.rollouts_of(workload).chain(on_node).find(|numbers| waits(numbers.surge, numbers.unavailable));
         let Some(numbers) = numbers.filter(|_| !cluster.strategy_of(workload).keeps_old_pods()) else { continue };
         for obstacle in cluster.obstacles(workload) {
             let Need::Device(device) = obstacle.need else { continue };
             let name = &device.value;
+            let node = if workload.is_per_node() { "each" } else { "a" };
             let slicer = cluster.slicer_of(name);
             let unless =
                 slicer.map(|it| format!("leave it where `{it}` slices the GPU, and its memory holds two pods; else "));
@@ -16,7 +19,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
                 Finding::at(
                     workload.replicas.place().unwrap_or_else(|| workload.head()),
                     format!(
-                        "an update of {} never ends unless a node has a spare `{name}`: the new pod waits for one, and the old pod keeps its own until then",
+                        "an update of {} never ends unless {node} node has a spare `{name}`: the new pod waits for one, and the old pod keeps its own until then",
                         workload.title()
                     ),
                 )

@@ -3,7 +3,10 @@ use crate::finding::{Finding, Severity};
 
 pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
     let needs_none = |container: ContainerRef<'_>| {
-        container.readiness.is_some() || container.gets_probe() || cluster.is_written_by_program(container.workload)
+        container.readiness.is_some()
+            || container.gets_probe()
+            || container.only_waits()
+            || cluster.is_written_by_program(container.workload)
     };
     for (container, exposure) in cluster.exposed_containers().chain(cluster.exposed_sidecars()) {
         if needs_none(container) || exposure.service.is_udp() || cluster.waits_for_balancer(container) {

@@ -1,4 +1,4 @@
-//! Tokens such as `#{IMAGE}#`, which Azure DevOps replaces before anybody reads the text.
+//! Tokens such as `#{IMAGE}#` and `#{Image}`, which Azure DevOps and Octopus replace before anybody reads the text.
 //!
 //! For YAML a token behind a key or a dash is a comment, and the value nothing. Here it is a string without quotes, as any
 //! other placeholder is: nothing would be a claim about what is there in the end.
@@ -68,5 +68,13 @@ fn token(text: &str, comment: Span) -> Option<Token> {
     let dash = before.strip_suffix('-').map(|above| to_u32(above.len()));
     let behind = if dash.is_some() { comment.end } else { to_u32(before.len()) };
     let end = comment.start + 2 + to_u32(value.len());
-    value.contains("}#").then_some(Token { behind, dash, start: comment.start, end, counts: false })
+    // Else it is a mapping that somebody has switched off.
+    let is_name = |(name, _): (&str, &str)| name.starts_with(char::is_alphabetic) && !name.contains([':', ',']);
+    (value.contains("}#") || value.split_once('}').is_some_and(is_name)).then_some(Token {
+        behind,
+        dash,
+        start: comment.start,
+        end,
+        counts: false,
+    })
 }

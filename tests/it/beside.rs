@@ -782,3 +782,46 @@ fn no_fix_meets_a_patch_of_an_overlay_that_is_excluded() {
         assert_eq!(run(&folder, &["--diff"]).1.contains("sleep:"), is_fixed, "{field}");
     }
 }
+
+#[test]
+fn a_variable_that_a_script_fills_in_is_no_error() {
+    let web =
+        deployment("          image: tide:1\n          lifecycle: {preStop: {exec: {command: [sleep, '${DELAY}']}}}");
+    for (script, severity) in [("envsubst < web.yaml > all\n", "info"), ("kubectl apply -f web.yaml\n", "error")] {
+        let finding = first_finding("prestop-unexpanded-variable", &[("web.yaml", &web), ("up.sh", script)]);
+        assert_eq!(finding["severity"], severity, "{script}");
+    }
+}
+
+#[test]
+fn a_base_that_a_script_applies_keeps_its_strategy() {
+    let web = deployment("          image: registry.tide.net/tide:1");
+    let web = web.replace("replicas: 3", "replicas: 3\n  strategy: {type: Recreate}");
+    for (script, is_fixed) in [("kubectl apply -k base\n", false), ("kubectl apply -k large\n", true)] {
+        let files = [
+            ("base/kustomization.yaml", "resources: [web.yaml, service.yaml]\n"),
+            ("base/web.yaml", &web),
+            ("base/service.yaml", SERVICE),
+            ("large/kustomization.yaml", "resources: [../base]\n"),
+            ("up.sh", script),
+        ];
+        assert_eq!(first_finding("recreate-downtime", &files)["fix"].is_object(), is_fixed, "{script}");
+    }
+}
+
+#[test]
+fn a_plain_folder_that_none_of_many_applications_names_is_an_info() {
+    let order = |number| {
+        format!(
+            "---\napiVersion: argoproj.io/v1alpha1\nkind: Application\nmetadata: {{name: app-{number}}}\n\
+             spec: {{source: {{repoURL: 'https://example.com/shop/shop', path: apps/{number}}}}}\n"
+        )
+    };
+    for (numbers, text, severity) in
+        [(1..11, "", "info"), (1..3, "", "error"), (0..11, "", "error"), (1..11, "kubectl apply -f apps/0/", "error")]
+    {
+        let orders: String = numbers.map(order).collect();
+        let files = [("orders.yaml", orders.as_str()), ("apps/0/budget.yaml", BLOCKING), ("README.md", text)];
+        assert_eq!(first_finding("pdb-blocks-eviction", &files)["severity"], severity, "{orders}{text}");
+    }
+}

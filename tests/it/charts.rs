@@ -912,3 +912,28 @@ fn an_autoscaler_that_a_release_switches_off_is_no_wish_for_more_pods() {
     write("web.yaml", &release("  values: {scales: false}\n"));
     assert_eq!(severities(&project, "single-replica"), ["info"]);
 }
+
+const BUDGET_OF_WEB: &str = "apiVersion: policy/v1\nkind: PodDisruptionBudget\nmetadata:\n  name: web\nspec:\n  selector: {matchLabels: {app: web}}\n";
+
+#[test]
+fn a_published_chart_keeps_the_key_that_others_set() {
+    let Some((chart, write)) = begin_chart("") else { return };
+    write("templates/web.yaml", &web_with(""));
+    write("templates/budget.yaml", &format!("{BUDGET_OF_WEB}  {{{{- toYaml .Values.budget | nindent 2 }}}}\n"));
+    write("values.yaml", "budget:\n  minAvailable: 100%\n");
+    assert!(diff(chart.path(), "pdb-blocks-eviction").contains("maxUnavailable"));
+    write("Chart.yaml", "apiVersion: v2\nname: web\nversion: 1.0.0\nhome: https://shop.net\n");
+    assert_eq!(diff(chart.path(), "pdb-blocks-eviction"), "");
+}
+
+#[test]
+fn no_budget_is_switched_on_beside_one_that_is_written() {
+    let Some((project, write)) = begin_chart("charts/web") else { return };
+    let budget = format!("{BUDGET_OF_WEB}  maxUnavailable: 1\n");
+    write("charts/web/templates/web.yaml", &web_with(""));
+    write("charts/web/templates/budget.yaml", &format!("{{{{- if .Values.pdb.enabled }}}}\n{budget}{{{{- end }}}}\n"));
+    write("charts/web/values.yaml", "pdb:\n  enabled: false\n");
+    assert!(diff(project.path(), "missing-pdb").contains("enabled: true"));
+    write("budget.yaml", &budget);
+    assert_eq!(diff(project.path(), "missing-pdb"), "");
+}

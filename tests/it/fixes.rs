@@ -100,13 +100,14 @@ fn what_has_a_sign_of_harm_gets_no_fix() {
 
 #[test]
 fn no_field_gets_its_right_name_that_brings_an_error_then() {
-    for (strategy, image, is_fixed) in [
-        ("Recreate", "mysql:8", false),
-        ("RollingUpdate", "mysql:8", false),
-        ("RollingUpdate", "shop.net/books:8", true),
+    for (pods, strategy, image, is_fixed) in [
+        (3, "Recreate", "mysql:8", false),
+        (1, "Recreate", "mysql:8", true),
+        (3, "RollingUpdate", "mysql:8", false),
+        (3, "RollingUpdate", "shop.net/books:8", true),
     ] {
         let books = format!(
-            "apiVersion: apps/v1\nkind: Deployment\nmetadata: {{name: books}}\nspec:\n  Replicas: 3\n  strategy: {{type: {strategy}}}\n  \
+            "apiVersion: apps/v1\nkind: Deployment\nmetadata: {{name: books}}\nspec:\n  Replicas: {pods}\n  strategy: {{type: {strategy}}}\n  \
              selector: {{matchLabels: {{app: books}}}}\n  template:\n    metadata: {{labels: {{app: books}}}}\n    spec:\n      \
              volumes: [{{name: data, persistentVolumeClaim: {{claimName: data}}}}]\n      \
              containers: [{{name: db, image: '{image}', volumeMounts: [{{name: data, mountPath: /var/lib/mysql}}]}}]\n"

@@ -218,10 +218,11 @@ impl Workshop<'_> {
                 applicability = applicability.min(*limit);
                 edits.extend(way.iter().filter(|edit| !edits.contains(edit)).cloned().collect::<Vec<_>>());
             }
-            if edits.iter().any(|edit| self.has_untried_rival(edit, &before)) {
+            if edits.iter().any(|edit| self.has_untried_rival(edit, &before) || self.takes_key_of_others(edit)) {
                 continue;
             }
-            if edits.iter().any(|edit| self.may_meet_values_of_others(edit)) {
+            // Helm puts their hook beside it, and their grace period or their cluster may not do for it.
+            if edits.iter().any(|edit| edit.text.contains("preStop") && self.is_for_strangers(edit)) {
                 applicability = applicability.min(Applicability::Unsafe);
             }
             edits.sort_by_key(|edit| edit.span);
@@ -249,16 +250,22 @@ impl Workshop<'_> {
         })
     }
 
-    /// Whether an edit gives a hook to all who install a chart that is published. Helm puts theirs beside it, and their grace
-    /// period or their cluster may not do for it.
-    fn may_meet_values_of_others(&self, edit: &Edit) -> bool {
+    /// Whether an edit takes `minAvailable` out of the values of a published chart: who sets it gets both numbers then.
+    fn takes_key_of_others(&self, edit: &Edit) -> bool {
+        let values = self.sources.get(edit.span.source).filter(|source| source.location().ends_with("/values.yaml"));
+        let old = values.and_then(|source| source.text.get(edit.span.start as usize..edit.span.end as usize));
+        old.is_some_and(|old| old.contains("minAvailable")) && self.is_for_strangers(edit)
+    }
+
+    /// Whether an edit reaches all who install a chart that is published.
+    fn is_for_strangers(&self, edit: &Edit) -> bool {
         let Some(file) = self.sources.get(edit.span.source).map(|source| Path::new(source.location())) else {
             return false;
         };
         let is_published =
             |folder: &Path| self.plan.texts.read(&folder.join(CHART)).is_ok_and(|it| helm::is_published(&it));
         let has_it = |folder: &&Path| file == folder.join("values.yaml") || file.starts_with(folder.join("templates"));
-        edit.text.contains("preStop") && file.ancestors().find(has_it).is_some_and(is_published)
+        file.ancestors().find(has_it).is_some_and(is_published)
     }
 
     fn run<'r>(&'r self, run: usize, texts: &'r Texts) -> Result<Run<'r>, Refusal> {

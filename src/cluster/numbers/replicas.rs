@@ -68,6 +68,9 @@ impl Cluster<'_> {
         if workload.replicas.is_absent() && scalers.any(scales_it) {
             return unknown;
         }
+        if declared == Some(DEFAULT_REPLICAS) && self.may_be_scaled_later(workload) {
+            return Replicas { declared: workload.replicas.known().copied(), ..unknown };
+        }
         let floor = match (&workload.replicas, declared) {
             (_, None) | (Field::Unknown(_), _) => Floor::Unknown,
             (Field::Absent, _) => Floor::Default,

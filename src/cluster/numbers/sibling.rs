@@ -67,10 +67,27 @@ impl Cluster<'_> {
         // What is called as its workload is what the pod is there for.
         let only_watches = watches(container.container) && container.name() != container.workload.object.name();
         let is_aside = is_sidecar(container.container) || only_watches;
-        let needed = is_helper || (!is_aside && container.ports.iter().any(is_for_work));
+        let needed = is_helper || !is_aside && (container.ports.iter().any(is_for_work) || self.is_upstream(container));
         // Such a container only has settings for the one that Istio injects, and which the mesh's rule is about.
         let is_injected = is_gateway_proxy(container.container) && container.container.image() == Some("auto");
         needed && !is_injected && !self.is_exposed(container) && !self.does_chores_beside(container)
+    }
+
+    /// Whether a proxy of its pod hands requests on to a container that declares no port for them: it is a server on a socket,
+    /// or all that an upstream on the pod's own address can mean.
+    fn is_upstream(&self, container: ContainerRef<'_>) -> bool {
+        const SERVERS: &[&str] = &["daphne", "gunicorn", "hypercorn", "puma", "uvicorn", "uwsgi"];
+        let says =
+            |parts: &[&str]| container.words().flatten().any(|word| parts.iter().any(|part| word.contains(part)));
+        let is_local = |text: &str| ["//127.0.0.1:", "//localhost:"].iter().any(|host| text.contains(host));
+        let hands_on = |other: ContainerRef<'_>| {
+            let is_told = other.words().flatten().any(|word| word.starts_with("--upstream") && is_local(word))
+                || other.env.iter().any(|it| it.name.contains("UPSTREAM") && it.value.as_deref().is_some_and(is_local));
+            is_told && self.is_exposed(other)
+        };
+        let others = || self.containers(container.workload).filter(|other| other.index != container.index);
+        says(SERVERS) && says(&["unix:", ".sock"])
+            || others().any(hands_on) && others().all(|other| hands_on(other) || is_sidecar(other.container))
     }
 
     /// The siblings that a container may need, and that would stop before it if it waited for so long.

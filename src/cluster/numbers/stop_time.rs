@@ -54,7 +54,9 @@ impl Cluster<'_> {
         let finishes = PROGRAMS.iter().find_map(|program| {
             let reader = Reader::new(program, &start, &files)?;
             let Written { text, place, elsewhere } = reader.read(&program.time)?;
-            let time = program.duration(&text).filter(|time| *time < LONGEST)?;
+            let delay = program.delay.as_ref().and_then(|delay| program.duration(&reader.read(delay)?.text));
+            let time =
+                program.duration(&text)?.checked_add(delay.unwrap_or_default()).filter(|time| *time < LONGEST)?;
             let by_hook = |word: &String| self.hook_words(container).iter().any(|said| said.contains(word.as_str()));
             let holds = |setting: &Setting| {
                 let both = reader.read(setting).zip(setting.is.as_ref());

@@ -1,8 +1,13 @@
 //! What keeps a new pod from running beside an old one.
 
+use super::twice::is_of_system;
+use crate::cluster::platform::stores::Data;
 use crate::cluster::relations::select::{Match, matches};
 use crate::cluster::{Cluster, Feature, Need, Obstacle, Of, Reach, RolloutNumbers, StrategyKind, WorkloadRef};
-use crate::model::{Amount, Claim, Expression, Field, Operator, PersistentVolumeClaim, Spanned, Term, WorkloadKind};
+use crate::model::{
+    Amount, Claim, Expression, Field, Operator, PersistentVolumeClaim, Spanned, Storage, Term, Volume, WorkloadKind,
+};
+use crate::source::Span;
 
 pub(in crate::cluster) const HOSTNAME: &str = "kubernetes.io/hostname";
 /// A claim that not every pod of a workload can have at once.
@@ -68,6 +73,17 @@ impl Cluster<'_> {
     pub fn node_local_claims<'c>(&self, workload: WorkloadRef<'c>) -> Option<&'c Spanned<String>> {
         let classes = workload.body.claim_classes.iter().filter_map(|class| class.set());
         classes.into_iter().find(|class| self.reach_of(Some(&class.value)) == Reach::Node)
+    }
+
+    /// Where a workload says that each of its pods has its data on its node: by such a class, or by a `hostPath`.
+    pub fn data_on_nodes(&self, workload: WorkloadRef<'_>) -> Option<Span> {
+        if workload.claim_templates > 0 {
+            return self.node_local_claims(workload).map(Spanned::place);
+        }
+        self.store_of(workload).filter(|store| matches!(store.data, Data::Own) && !store.expendable)?;
+        let spec = &self.template_of(workload).filter(|template| template.spec.claims.is_empty())?.spec;
+        let is_of_node = |it: &&Volume| matches!(&it.storage, Storage::HostPath(path) if !is_of_system(path));
+        spec.volumes.iter().find(is_of_node).map(|volume| volume.place.place())
     }
 
     /// Whether a workload's data are in a bucket, so that its volumes only hold copies, or what is on its way there.

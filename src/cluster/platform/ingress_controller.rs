@@ -39,6 +39,7 @@ impl Cluster<'_> {
         let by_chart = match words.as_slice() {
             [] => !self.has_hook(container),
             [word] => word.ends_with("/wait-shutdown"),
+            [_, "-c", script] => script.trim().trim_start_matches("exec ") == "/wait-shutdown",
             _ => false,
         };
         let version = container.image().map(|image| Image::parse(image).version()).unwrap_or_default();

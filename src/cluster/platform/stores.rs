@@ -222,7 +222,7 @@ impl Cluster<'_> {
         if !workload.is_long_running() {
             return None;
         }
-        self.containers(workload).find_map(|container| {
+        self.containers(workload).chain(self.native_sidecars(workload)).find_map(|container| {
             let system = system_of(container)?;
             let data = self.data_of(container, system);
             Some(Store { system: &system.name, container, waits: system.waits, expendable: system.expendable, data })
@@ -238,7 +238,8 @@ impl Cluster<'_> {
             Data::Missed(_) => true,
             Data::Shared { .. } | Data::Own | Data::Unknown => false,
         };
-        (ends && self.replicas_of(workload).declared == Some(1)).then_some(store)
+        let replicas = self.replicas_of(workload);
+        (ends && replicas.declared == Some(1) && replicas.lowest <= Some(1)).then_some(store)
     }
 
     /// Whether an update stops the first server while the second one waits for its lock: nothing asks whether this one

@@ -106,8 +106,20 @@ pub enum PublishedBy {
 pub const TOLERATE_UNREADY: &str = "service.alpha.kubernetes.io/tolerate-unready-endpoints";
 
 /// Words for what members of a group say to one another.
-const PEERS: &[&str] =
-    &["peer", "peers", "gossip", "memberlist", "jgroups", "raft", "internode", "serf", "epmd", "election"];
+const PEERS: &[&str] = &[
+    "peer",
+    "peers",
+    "gossip",
+    "memberlist",
+    "jgroups",
+    "raft",
+    "internode",
+    "serf",
+    "serflan",
+    "serfwan",
+    "epmd",
+    "election",
+];
 
 /// More of these, by which a port for clients may be called as well.
 const PERHAPS_PEERS: &[&str] = &["discovery", "replication", "membership", "transport"];

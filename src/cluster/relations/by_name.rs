@@ -66,7 +66,7 @@ impl Relations {
                     targets.dedup();
                     self.routes.insert(id, &targets);
                 }
-                Body::Delivery(_) | Body::Other if is_custom(object.group()) => {
+                Body::Delivery(_) | Body::Other if is_custom(object.group()) && !object.group().contains('$') => {
                     self.custom.push(id);
                     self.scalers.extend(scales_pods(&object.kind.value).then_some(id));
                 }

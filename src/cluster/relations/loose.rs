@@ -40,6 +40,15 @@ impl Cluster<'_> {
         })
     }
 
+    /// A budget that guards none of these pods, and may guard those of a workload of a chart, wherever that is installed.
+    pub(crate) fn loose_guard_of(&self, chart: &Cluster<'_>, workload: Subject, releases: &[&str]) -> Option<&Object> {
+        let may_guard = |it: &Of<'_, Budget>| {
+            self.workloads_of_budget(*it).next().is_none()
+                && chart.may_be_guarded_by(workload, releases, std::iter::once(it.object))
+        };
+        self.linked(&self.all.others, budget).find(may_guard).map(|it| it.object)
+    }
+
     /// Whether a budget guards pods of some other objects.
     pub(crate) fn guards_one_of<'o>(&self, subject: Subject, mut others: impl Iterator<Item = &'o Object>) -> bool {
         let budget = subject.object().and_then(|id| self.budget_of(id));

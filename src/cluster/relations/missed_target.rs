@@ -81,6 +81,9 @@ impl Cluster<'_> {
             let moved = moved.find(|workload| is_target(workload.object));
             return moved.map(|workload| MissedTarget::Namespace(*workload));
         }
+        if near.iter().any(|workload| workload.object.metadata.name.is_unknown()) {
+            return None;
+        }
         let in_file: Vec<_> = near.iter().filter(is_in_file).collect();
         let meant = in_file.iter().copied().find(|workload| workload.object.name() == name).or_else(|| {
             if let [only] = in_file.as_slice() {
@@ -96,7 +99,8 @@ impl Cluster<'_> {
             let own = autoscaler.object.name();
             // From another file of the folder, a name has to be nearly the same.
             let like = |workload: &&WorkloadRef<'c>| {
-                resembles(workload.object.name(), name) || is_in_file(workload) && workload.object.name() == own
+                let its = workload.object.name();
+                its == name || resembles(its, name) || is_in_file(workload) && its == own
             };
             let mut like = near.iter().filter(like).filter(free);
             like.next().filter(|_| like.next().is_none())
@@ -139,6 +143,6 @@ fn are_regions(one: &str, other: &str) -> bool {
 }
 
 /// Whether a name is none, for the API server wants small letters: `REPLACE_ME`.
-fn is_to_be_replaced(name: &str) -> bool {
+pub(super) fn is_to_be_replaced(name: &str) -> bool {
     name.bytes().any(|byte| byte.is_ascii_uppercase()) && !name.bytes().any(|byte| byte.is_ascii_lowercase())
 }

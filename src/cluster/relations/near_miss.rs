@@ -3,7 +3,7 @@
 use super::scope::agreement;
 use super::select::{Match, matches, meets};
 use crate::cluster::{Cluster, Distance, Of, WorkloadRef, budget};
-use crate::model::{Budget, Expression, Label, Labels, Object, Operator, Selector, Service, typing_mistakes};
+use crate::model::{Budget, Expression, Label, Labels, Object, Operator, Selector, Service, is_token, typing_mistakes};
 
 /// A workload that a selector just misses.
 pub enum NearMiss<'c> {
@@ -104,7 +104,7 @@ impl Cluster<'_> {
             match near {
                 NearMiss::ObjectLabels(_) => workload.is_long_running(),
                 NearMiss::Namespace(_) => alone,
-                NearMiss::OneLabel { key, actual, .. } => {
+                NearMiss::OneLabel { key, actual, named_by, .. } => {
                     let wanted = selector.labels.value(key).unwrap_or("");
                     let same_name = service.object.name() == workload.object.name();
                     let similar = match actual {
@@ -118,7 +118,8 @@ impl Cluster<'_> {
                     // Nobody makes the same slip in its name.
                     let is_slip = actual.as_ref().is_some_and(|actual| {
                         is_misspelled(wanted, actual) || is_slip_for(service.object, wanted, actual)
-                    }) && service.object.name() != wanted;
+                    }) && service.object.name() != wanted
+                        || named_by.as_ref().is_some_and(|own| is_slip_of_key(key, own));
                     same_name && similar || (alone || is_slip) && (same_name || similar && !made_by_operator)
                 }
             }
@@ -240,6 +241,9 @@ fn one_label<'c>(workload: WorkloadRef<'c>, labels: &Labels, selector: &'c Selec
         meets(expression, labels) == Match::No
             && matches!(expression.operator.known(), Some(Operator::In | Operator::Exists))
     };
+    if labels.value(key).is_some_and(|actual| is_token(actual) || selector.labels.value(key).is_some_and(is_token)) {
+        return None;
+    }
     let actual = labels.value(key).map(str::to_owned);
     let wanted = selector.labels.value(key).filter(|_| actual.is_none() && NAMING.contains(&key.as_str()));
     let named_by = wanted.and_then(|name| NAMING.iter().find(|key| labels.value(key) == Some(name)));

@@ -243,7 +243,8 @@ pub(in crate::cluster) fn without_trial(name: &str) -> Option<&str> {
 fn is_environment(name: &str) -> bool {
     let mut parts = name.split(['-', '_', '.']);
     let is = |part: Option<&str>| part.is_some_and(|part| ENVIRONMENTS.contains(&part));
-    (is(parts.next()) || is(parts.next_back())) && !PRODUCTS.contains(&name)
+    is(parts.next()) && !PRODUCTS.iter().any(|product| name.starts_with(product))
+        || is(parts.next_back()) && !PRODUCTS.iter().any(|product| name.ends_with(product))
 }
 
 #[cfg(test)]
@@ -331,6 +332,8 @@ mod tests {
             ("prod/courses/web.yaml", Purpose::Use),
             ("courses/prod/web.yaml", Purpose::Lesson),
             ("prod/link-preview/web.yaml", Purpose::Use),
+            ("prod/deployment-link-preview.yaml", Purpose::Use),
+            ("link-preview-dev/web.yaml", Purpose::Trial),
             ("prod/shop-preview/web.yaml", Purpose::Trial),
         ] {
             assert_eq!(Purpose::of(&Source::new(path, Vec::new(), Role::Focus)), purpose, "{path}");

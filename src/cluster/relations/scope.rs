@@ -7,7 +7,7 @@ use foldhash::{HashMap, HashMapExt, HashSet};
 
 use super::links::Ids;
 use super::select::{Match, matches};
-use crate::model::{Body, Field, Labels, Object, Selector};
+use crate::model::{Body, Field, Labels, Object, Selector, is_token};
 use crate::source::{Source, SourceId, Sources, to_u32};
 
 /// How near two files are.
@@ -275,7 +275,8 @@ fn are_near(a: &Folder, b: &Folder) -> bool {
 pub(in crate::cluster) fn agreement(a: &Field<String>, b: &Field<String>) -> Option<Agreement> {
     match (a, b) {
         (Field::Absent, Field::Absent) => Some(Agreement::Same),
-        (Field::Set(a), Field::Set(b)) => (a.value == b.value).then_some(Agreement::Same),
+        (Field::Set(a), Field::Set(b)) if a.value == b.value => Some(Agreement::Same),
+        (Field::Set(a), Field::Set(b)) => (is_token(a) != is_token(b)).then_some(Agreement::Possible),
         _ => Some(Agreement::Possible),
     }
 }

@@ -1,5 +1,6 @@
 //! What may be in templates that nobody has rendered, and which other pods a selector may get that no manifest shows.
 
+use super::missed_target::is_to_be_replaced;
 use super::select::{Match, matches};
 use crate::cluster::platform::flagger::PRIMARY;
 use crate::cluster::platform::run_time::may_come_later;
@@ -67,6 +68,31 @@ impl Cluster<'_> {
     /// Whether a template near a workload makes a budget, for whichever pods.
     pub(in crate::cluster) fn has_unread_budget(&self, workload: WorkloadRef<'_>) -> bool {
         self.unread_near(workload.object, &["PodDisruptionBudget"]).any(|unread| unread.name().is_empty())
+    }
+
+    /// Whether an autoscaler in a workload's folder may be for it, of which nobody can tell yet: it is a template, or one of the
+    /// two names is still to be filled in.
+    pub(in crate::cluster) fn may_be_scaled_later(&self, workload: WorkloadRef<'_>) -> bool {
+        const SCALERS: &[&str] = &["HorizontalPodAutoscaler", "ScaledObject"];
+        let all = self.scaled_later.get_or_init(|| {
+            let unread = self.relations.unread.iter().filter_map(|&id| self.object(id));
+            let unread = unread.filter(|it| SCALERS.contains(&it.kind.as_str())).map(|it| (it, true));
+            let idle = self.all_autoscalers().filter(|it| self.workload_of_autoscaler(*it).is_none());
+            let idle = idle.filter_map(|it| {
+                Some((it.object, it.body.target.as_ref()?.name.known().is_none_or(|name| is_to_be_replaced(name))))
+            });
+            unread.chain(idle).flat_map(|(scaler, is_open)| self.perhaps_scaled_by(scaler, is_open)).collect()
+        });
+        all.contains(&workload.id)
+    }
+
+    /// The workloads that such an autoscaler may mean. `is_open` says that the name of its target is not known.
+    fn perhaps_scaled_by(&self, scaler: &Object, is_open: bool) -> Vec<u32> {
+        let mut beside = self.worth_comparing(scaler, std::iter::empty());
+        beside.retain(|it| it.is_replicated() && self.distance(it.object, scaler) <= Distance::Folder);
+        let is_only = scaler.name().is_empty() && beside.len() == 1;
+        let is_meant = |name: &str| name.is_empty() || is_open && (is_only || scaler.name().starts_with(name));
+        beside.iter().filter(|it| is_meant(it.object.name())).map(|it| it.id).collect()
     }
 
     /// Whether a template without a name may be about an object near it. In a folder beside that one's, which is not called

@@ -14,6 +14,9 @@ const ENOUGH_TWINS: usize = 16;
 /// Where gRPC's own examples listen, and most of its servers with them.
 const GRPC: i64 = 50051;
 
+/// Where PHP-FPM listens, which speaks no HTTP.
+const FPM: i64 = 9000;
+
 /// By a program and its port, the workloads that have a readiness probe there, and what that asks for.
 pub(in crate::cluster) type ProbedPrograms = HashMap<(Vec<String>, i64), Vec<(u32, String)>>;
 
@@ -53,10 +56,13 @@ impl Cluster<'_> {
         let is_other = |row: &Protocol| {
             protocols().any(|protocol| row.name == protocol) || row.port.is_some() && numbers.contains(&row.port)
         };
+        let is_fpm = number == FPM && container.image().is_some_and(|image| image.contains("fpm"));
         let connect = format!("`tcpSocket: {{port: {number}}}`");
         if protocols().any(|protocol| protocol == "grpc") || number == GRPC && !protocols().any(|it| it == "http") {
             format!("{add}: `grpc: {{port: {number}}}` if it has the gRPC health service, else {connect}")
-        } else if !protocols().any(|protocol| protocol.starts_with("http")) && OTHER_PROTOCOLS.iter().any(is_other) {
+        } else if is_fpm
+            || !protocols().any(|protocol| protocol.starts_with("http")) && OTHER_PROTOCOLS.iter().any(is_other)
+        {
             format!("{add}, such as {connect}")
         } else if let Some(request) = other_request(container, number) {
             format!("{add}, such as {request}, which its other probe asks for")

@@ -109,6 +109,9 @@ impl Cluster<'_> {
 
     /// How an update goes on that waits for a device of a node.
     pub fn device_advice(&self, workload: WorkloadRef<'_>, pods: i64) -> String {
+        if workload.is_per_node() {
+            return "set `maxSurge: 0` and `maxUnavailable: 1`: each node is without its pod for a moment".to_owned();
+        }
         let or = "; or keep one free, or let an autoscaler add a node";
         if pods == 1 { self.stop_first_advice(workload, or) } else { format!("{ONE_LESS}{or}") }
     }

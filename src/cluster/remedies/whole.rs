@@ -6,8 +6,11 @@ use foldhash::HashMap;
 use crate::cluster::relations::loose::OF_RELEASE;
 use crate::cluster::{Cluster, Need, Of, StrategyKind, Twice, WorkloadRef};
 use crate::finding::{Severity, Subject};
-use crate::model::{Amount, Autoscaler, Body, Field, Object, Rolling, Spanned, Strategy, Workload, WorkloadKind};
-use crate::repair::{Change, Repair, Target, Value};
+use crate::model::{
+    Amount, Autoscaler, Body, Field, Object, Problem, ProblemKind, REQUIRED, Rolling, Spanned, Strategy, Workload,
+    WorkloadKind,
+};
+use crate::repair::{Applicability, Change, Repair, Target, Value};
 use crate::source::Span;
 
 impl Cluster<'_> {
@@ -77,7 +80,7 @@ impl Cluster<'_> {
     /// Whether a repair may be offered for what it makes of a workload as a whole: no second pod where there may be but
     /// one, no update that stops all pods where none did, and none that may wait for ever.
     pub(crate) fn bears(&self, repair: &Repair) -> bool {
-        if repair.changes.iter().any(|change| self.is_misspelled(change) || self.spells_more_pods(change)) {
+        if repair.changes.iter().any(|change| self.is_misspelled(change)) || self.spells_harm(repair) {
             return false;
         }
         let settings: Vec<Setting<'_>> = repair.changes.iter().flat_map(settings).collect();
@@ -130,11 +133,22 @@ impl Cluster<'_> {
         self.misspelled_fields().any(|problem| problem.repair.iter().flat_map(|repair| &repair.changes).any(names))
     }
 
-    /// Whether a change lets a number of replicas count for the first time, where the data are those of one server.
-    fn spells_more_pods(&self, change: &Change) -> bool {
-        let Change::Replace { at, key, value: None } = change else { return false };
-        let has_folder = |workload| self.obstacles(workload).iter().any(|it| matches!(it.need, Need::Folder(_)));
-        key == "replicas" && self.workload_at(at.base).is_some_and(has_folder)
+    /// Whether it harms that a field counts once it has its right name: more servers on the data of one, a hook that may tidy
+    /// up data, a Job that cannot be changed any more.
+    fn spells_harm(&self, repair: &Repair) -> bool {
+        let [Change::Replace { at, key, value: None }] = repair.changes.as_slice() else { return false };
+        let Some(workload) = self.workload_at(at.base) else { return false };
+        let may_harm = match key.as_str() {
+            _ if self.is_unchangeable(workload.subject()) && self.stalls_delivery(workload.subject()) => true,
+            "replicas" => self.obstacles(workload).iter().any(|it| matches!(it.need, Need::Folder(_))),
+            "lifecycle" | "postStart" | "preStop" => {
+                repair.applicability != Applicability::Safe && self.has_data(workload)
+            }
+            _ => false,
+        };
+        // Without a required field nothing runs, and an idle one changes nothing.
+        let is_dropped = |it: &&Problem| it.kind == ProblemKind::MisspelledField && !it.message.ends_with(REQUIRED);
+        may_harm && self.misspelled_fields().filter(is_dropped).any(|it| it.repair.as_ref() == Some(repair))
     }
 
     /// How many pods there are at most while a workload is updated.

@@ -10,7 +10,7 @@ use super::object::Object;
 use super::read::{Documents, Input};
 use super::state::{Level, State};
 use crate::compose::value::Node;
-use crate::model::{Problem, ProblemKind, is_constant};
+use crate::model::{Problem, ProblemKind, is_token};
 use crate::source::Span;
 
 /// What a build needs that is somewhere else.
@@ -254,7 +254,7 @@ impl<'s> Kustomize<'s> {
 
     /// Notes a path where nothing is, unless somebody writes another one in its place: `SHOP_MANIFESTS`.
     fn lacks(&self, state: &mut State<'s>, entry: &Node<'s>, level: &Level<'_>, role: NamedAs, what: &str) {
-        if entry.as_str().is_some_and(|path| path.contains('_') && is_constant(path)) {
+        if entry.as_str().is_some_and(is_token) {
             state.open(entry.place, "a path that is filled in");
             return;
         }

@@ -19,10 +19,13 @@ impl Project<'_> {
         fellows: &Fellows<'_>,
     ) -> bool {
         let subject = finding.subject;
-        let is_beside = |world: &&World| {
-            let orders = world.rendering.orders.iter().filter_map(|id| self.file(*id));
-            let releases: Vec<&str> = orders.flat_map(File::names).collect();
-            built.may_be_guarded_by(subject, &releases, self.beside_orders(world))
+        let releases = |world: &World| -> Vec<&str> {
+            world.rendering.orders.iter().filter_map(|id| self.file(*id)).flat_map(File::names).collect()
+        };
+        let is_beside = |world: &&World| built.may_be_guarded_by(subject, &releases(world), self.beside_orders(world));
+        let loose = || {
+            let mut charts = alike.iter().filter(|world| world.rendering.is_chart);
+            self.file(charts.find_map(|it| self.cluster.loose_guard_of(built, subject, &releases(it)))?.span.source)
         };
         let unapplied: Option<Vec<_>> = self.cluster.guards_of(built, subject).map(|id| self.unapplied(id)).collect();
         let Some(unapplied) = unapplied.filter(|_| !alike.iter().any(is_beside)) else { return false };
@@ -31,6 +34,9 @@ impl Project<'_> {
             finding.help = Some(format!(
                 "`{path}` has one, which {who} does not apply: name it in `resources`, if it lets a pod go"
             ));
+            finding.repair = None;
+        } else if let Some(File { source, .. }) = loose() {
+            finding.help = finding.help.take().map(|help| format!("{help}; not where `{}` is applied", source.path));
             finding.repair = None;
         } else if let Some(other) = finding.repair.as_ref().and_then(|_| selected_too()) {
             let name = other.name();

@@ -6,12 +6,11 @@ use std::ops::Range;
 use foldhash::HashMap;
 
 use super::carry::Carrier;
+use crate::cluster::GRACE;
 use crate::compose::places::Piece;
 use crate::lint::project::Found;
 use crate::repair::{Applicability, Change, Repair, Target};
 use crate::source::Span;
-
-const GRACE: &str = "terminationGracePeriodSeconds";
 
 /// By their places in the files, the lines that rules would change.
 pub(super) struct Shared(HashMap<Span, Vec<Wanted>>);

@@ -11,6 +11,7 @@ use crate::model::has_word_in_colons;
 pub(in crate::lint) fn is_template(document: &str) -> bool {
     ["{{", "{%", "<%", "%{ ", "%{~", "[[- ", "[[ .", "***REMOVED***"].iter().any(|mark| document.contains(mark))
         || document.lines().any(has_placeholder)
+        || emrichen_code(document).is_some()
 }
 
 /// Whether a file is a shell's script, which may print manifests.
@@ -19,10 +20,31 @@ pub(super) fn is_script(file: &str) -> bool {
     first.starts_with("#!/") && first.split_whitespace().any(|word| word.ends_with("sh"))
 }
 
+/// Where code begins in a document that YAML may read without a word, as another one than is applied.
+pub(super) fn code(document: &str) -> Option<usize> {
+    [ytt_code, terraform_code, octopus_code, emrichen_code].iter().find_map(|find| find(document))
+}
+
+/// Where a condition or a loop of Octopus ends.
+/// Source: <https://octopus.com/docs/projects/variables/variable-substitutions>
+fn octopus_code(document: &str) -> Option<usize> {
+    static END: LazyLock<Finder<'_>> = LazyLock::new(|| Finder::new("#{/"));
+    END.find(document.as_bytes())
+}
+
+/// Where a tag stands for a value that Emrichen works out.
+/// Source: <https://github.com/con2/emrichen>, "Supported tags".
+fn emrichen_code(document: &str) -> Option<usize> {
+    static TAG: LazyLock<Finder<'_>> = LazyLock::new(|| Finder::new(": !"));
+    const TAGS: &[&str] = &["Concat", "Format", "If", "Lookup", "Loop", "Merge", "Not", "Var"];
+    let name = |at: usize| document.get(at + 3..)?.split([' ', ',', '\r', '\n']).next();
+    TAG.find_iter(document.as_bytes()).find(|&at| name(at).is_some_and(|name| TAGS.contains(&name)))
+}
+
 /// Where ytt's code begins in a document that is a template of its: comments that begin with `#@`, in place of a value,
 /// or on a line of their own. For YAML they are nothing, so that the document looks like another one.
 /// Source: <https://carvel.dev/ytt/docs/latest/yaml-primer/>, <https://carvel.dev/ytt/docs/latest/lang-ref-annotation/>
-pub(super) fn ytt_code(document: &str) -> Option<usize> {
+fn ytt_code(document: &str) -> Option<usize> {
     static COMMENT: LazyLock<Finder<'_>> = LazyLock::new(|| Finder::new("#@"));
     const STATEMENTS: &[&str] =
         &["load(", "def ", "if ", "if/end ", "elif ", "else", "for ", "for/end ", "while ", "end"];
@@ -41,7 +63,7 @@ pub(super) fn ytt_code(document: &str) -> Option<usize> {
 
 /// Where a line of a document is a directive of Terraform's `templatefile`: YAML ends the document there.
 /// Source: <https://developer.hashicorp.com/terraform/language/expressions/strings#directives>
-pub(super) fn terraform_code(document: &str) -> Option<usize> {
+fn terraform_code(document: &str) -> Option<usize> {
     static DIRECTIVE: LazyLock<Finder<'_>> = LazyLock::new(|| Finder::new("\n%{"));
     DIRECTIVE.find(document.as_bytes()).map(|at| at + 1)
 }
@@ -156,12 +178,14 @@ fn has_placeholder(line: &str) -> bool {
     let is_alone = variable.is_some_and(upper)
         || name.contains('_') && upper(&name.replace('-', "_"))
         || is_in(item, "${", "}")
+        || is_in(item, "@", "@")
         || is_in(item, "__", "__");
     let value = item.split_once(": ").map_or("", |(_, value)| value.trim());
     let is_marked = value.ends_with(':') && has_word_in_colons(value)
         || value.strip_prefix('@').and_then(|rest| rest.split_once('@')).is_some_and(|(name, _)| !name.contains(' '))
         || value.starts_with("[[") && value.contains("]]") && !value.ends_with(']')
-        || ["%s", "%d", "%v", "%("].iter().any(|mark| value.starts_with(mark));
+        || is_in(value, "${", "}") && value.contains(" : ")
+        || ["%s", "%d", "%v", "%(", "%{"].iter().any(|mark| value.starts_with(mark));
     is_request
         || is_alone
         || is_marked

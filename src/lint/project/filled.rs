@@ -3,17 +3,17 @@
 use std::collections::BTreeMap;
 
 use crate::cluster::Repositories;
-use crate::finding::Severity;
+use crate::finding::{Finding, Severity};
 use crate::lint::File;
 use crate::report::Diagnostic;
 use crate::rule::Group;
+use crate::source::Source;
 
 /// Makes an info of each error in the form of a manifest that is filled in, and of all that is found in one for Podman. Only
 /// where there is something of that kind anybody looks for the program.
 pub(super) fn settle(diagnostics: &mut [Diagnostic], repositories: &Repositories, files: &[Option<&File>]) {
     let (mut fillers, mut players) = (BTreeMap::new(), BTreeMap::new());
-    let is_written = |it: &&mut Diagnostic| it.severity > Severity::Info && it.built.is_none() && !it.is_live;
-    for diagnostic in diagnostics.iter_mut().filter(is_written) {
+    for diagnostic in diagnostics.iter_mut().filter(|it| it.severity > Severity::Info && !it.is_live) {
         let Some(file) = files.get(diagnostic.finding.span.source.0 as usize).copied().flatten() else { continue };
         let location = file.source.location();
         // What a probe can run depends on the image, which is the first thing to be filled in.
@@ -23,7 +23,11 @@ pub(super) fn settle(diagnostics: &mut [Diagnostic], repositories: &Repositories
         let has_pod = file.objects.iter().any(|object| object.kind.value == "Pod");
         let filler = || fillers.entry(location).or_insert_with(|| repositories.filler_of(location)).clone();
         let player = || players.entry(location).or_insert_with(|| repositories.player_of(location)).clone();
-        let reason = if let Some(program) = is_of_form.then(filler).flatten() {
+        let reason = if let Some(script) = substituter(diagnostic, &file.source, repositories) {
+            format!("; unless `envsubst` in `{script}` fills it in")
+        } else if diagnostic.built.is_some() {
+            continue;
+        } else if let Some(program) = is_of_form.then(filler).flatten() {
             format!("; `{program}` reads this file, and changes it first")
         } else if let Some(player) = has_pod.then(player).flatten() {
             format!("; this file is for Podman, as `{player}` says")
@@ -33,4 +37,16 @@ pub(super) fn settle(diagnostics: &mut [Diagnostic], repositories: &Repositories
         diagnostic.severity = Severity::Info;
         diagnostic.finding.message.push_str(&reason);
     }
+}
+
+/// The script that may fill in the `${NAME}` that a finding is about. A kustomization is read before what it builds.
+fn substituter(diagnostic: &Diagnostic, source: &Source, repositories: &Repositories) -> Option<String> {
+    let Finding { span, message, .. } = &diagnostic.finding;
+    let (text, file) = match diagnostic.rule.id {
+        "prestop-unexpanded-variable" => (message.as_str(), ""),
+        "kustomization-refused" => (source.text.get(span.start as usize..span.end as usize)?, "kustomization."),
+        _ => return None,
+    };
+    let fills = |line: &str| line.contains("envsubst") && line.contains(file);
+    text.contains("${").then(|| repositories.script_with(source.location(), fills))?
 }

@@ -1,4 +1,4 @@
-//! Files that Flux or Argo CD never sees: the kustomization that it builds leaves them out, or its order does.
+//! Files that Flux or Argo CD never sees: the kustomization that it builds leaves them out, or its orders do.
 
 use std::collections::BTreeMap;
 
@@ -6,6 +6,7 @@ use crate::cluster::Repositories;
 use crate::finding::Severity;
 use crate::lint::File;
 use crate::lint::worlds::Worlds;
+use crate::lint::worlds::paths::folder_of;
 use crate::report::Diagnostic;
 use crate::source::SourceId;
 
@@ -20,9 +21,13 @@ pub(super) fn settle(
     for diagnostic in diagnostics.iter_mut().filter(|it| it.severity > Severity::Info && it.built.is_none()) {
         let mut keeper = |id: SourceId| {
             *known.entry(id).or_insert_with(|| {
-                let location = files.get(id.0 as usize).copied().flatten()?.source.location();
-                let who = worlds.is_kept_from(id).or_else(|| worlds.is_excluded(location).then_some("Argo CD"));
-                who.filter(|_| !repositories.is_some_and(|all| all.is_applied(location)))
+                let file = files.get(id.0 as usize).copied().flatten()?;
+                let location = file.source.location();
+                let is_by_hand = |path: &str| repositories.is_some_and(|all| all.is_applied(path));
+                let is_unordered =
+                    || worlds.is_excluded(location) || worlds.passes_over(file) && !is_by_hand(folder_of(location));
+                let who = worlds.is_kept_from(id).or_else(|| is_unordered().then_some("Argo CD"));
+                who.filter(|_| !is_by_hand(location))
             })
         };
         let finding = &mut diagnostic.finding;

@@ -4,6 +4,7 @@ use crate::cluster::Repositories;
 use crate::lint::File;
 use crate::repair::{Change, Repair};
 use crate::report::Diagnostic;
+use crate::rule::Group;
 use crate::source::Source;
 
 /// What scripts do in place of a rule's fix: the rule, the words of such a command, and what it does.
@@ -29,6 +30,7 @@ pub(super) fn settle(diagnostics: &mut [Diagnostic], repositories: &Repositories
         let Some(file) = files.get(place.source.0 as usize).copied().flatten() else { continue };
         let reason = done_instead(diagnostic, repositories, &file.source)
             .or_else(|| written_by_jsonnet(repositories, &file.source))
+            .or_else(|| applies_base(diagnostic, repositories, &file.source))
             .or_else(|| needs_one_object(repair, repositories, &file.source))
             .or_else(|| {
                 looks_for_line(diagnostic, repositories, &file.source).filter(|_| !repair.changes.iter().all(is_added))
@@ -50,6 +52,23 @@ fn done_instead(diagnostic: &Diagnostic, repositories: &Repositories, source: &S
         };
         Some(format!("; unless `{}` {does}", repositories.script_with(source.location(), is_it)?))
     })
+}
+
+/// A base is only judged in its overlays. Where it runs by itself, it may not bear as many pods at once as they do.
+fn applies_base(diagnostic: &Diagnostic, repositories: &Repositories, source: &Source) -> Option<String> {
+    let built =
+        diagnostic.built.as_ref().filter(|_| matches!(diagnostic.rule.group, Group::Replicas | Group::Rollout))?;
+    let is_it = |line: &str| {
+        let folder = line.split_once("apply -k ").and_then(|(_, rest)| rest.split_whitespace().next());
+        folder.map(|folder| folder.trim_matches(['"', '.', '/'])).is_some_and(|folder| {
+            source.location().contains(&format!("/{folder}/"))
+                && built.roots.iter().all(|root| !root.name.is_empty() && !root.name.ends_with(folder))
+        })
+    };
+    Some(format!(
+        "; in a patch: `{}` applies this file without one",
+        repositories.script_with(source.location(), is_it)?
+    ))
 }
 
 /// `jsonnet -m manifests` writes all files of that folder anew.

@@ -221,7 +221,7 @@ fn is_base(folder: &str) -> bool {
 }
 
 /// Whether people apply a folder, before anybody else can.
-fn begins_a_cluster(folder: &str) -> bool {
+pub(super) fn begins_a_cluster(folder: &str) -> bool {
     folder.split('/').any(|name| name.contains("bootstrap") || name == "flux-system")
 }
 

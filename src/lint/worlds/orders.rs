@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use foldhash::{HashMap, HashSet};
 use globset::{Glob, GlobMatcher};
 
-use super::leftover::up_from;
+use super::leftover::{begins_a_cluster, up_from};
 use super::paths::folder_of;
 use super::pattern::Pattern;
 use super::world::World;
@@ -313,6 +313,36 @@ impl Worlds {
         let folder = folder_of(location);
         let all = || self.appliers.iter().filter(|applier| applier.applies(folder) || applier.may_apply(folder));
         self.appliers.iter().any(|it| leaves_out(it) && it.applies(folder)) && all().all(leaves_out)
+    }
+
+    /// Whether Argo CD is told to apply other things in place of a plain file that no order may lead to: a chart with one
+    /// of its workloads, or many folders around it.
+    pub(in crate::lint) fn passes_over(&self, file: &File) -> bool {
+        const MANY: usize = 10;
+        let folder = folder_of(file.source.location());
+        let may_lead_here = |it: &Applier| up_from(folder).any(|above| it.builds(above) || it.may_apply(above));
+        let is_plain = self.fate(file.id).is_none()
+            && file.objects.iter().any(Object::is_analysed)
+            && !self.recipes.contains_key(folder);
+        if !is_plain
+            || self.appliers.is_empty()
+            || folder == top(file)
+            || begins_a_cluster(folder)
+            || self.appliers.iter().any(may_lead_here)
+        {
+            return false;
+        }
+        let is_twin = |built: &Object| {
+            let is_it = |own: &Object| own.kind.value == built.kind.value && own.name() == built.name();
+            matches!(built.body, Body::Workload(_)) && !built.name().is_empty() && file.objects.iter().any(is_it)
+        };
+        let mut charts = self.built().filter(|it| it.rendering.is_chart && it.file.objects.iter().any(is_twin));
+        let around = up_from(folder).take_while(|above| *above != top(file)).last().unwrap_or(folder);
+        let is_around =
+            |it: &&Applier| matches!(&it.target, Target::Folder(own) | Target::Deep(own) if is_below(own, around));
+        let of_argo_cd = || self.appliers.iter().filter(|it| it.sync.is_some());
+        of_argo_cd().filter(is_around).nth(MANY - 1).is_some()
+            || charts.any(|chart| of_argo_cd().any(|it| chart.rendering.orders.contains(&it.order)))
     }
 
     /// What orders patch in a way that is not built: a folder is built once, with its order if there is one, and only where

@@ -56,6 +56,13 @@ impl<'r, 't> Fields<'r, 't> {
         self.read(name, |reader, at| reader.string(at, placeholder::in_text))
     }
 
+    /// The same where only small letters may stand, so that `APP_NAME` is a placeholder, too.
+    pub(in crate::model) fn name(&self, name: &str) -> Field<String> {
+        self.read(name, |reader, at| {
+            reader.string(at, |text| placeholder::in_text(text) || placeholder::is_token(text))
+        })
+    }
+
     /// The strings of a list.
     pub(in crate::model) fn texts(&self, name: &str) -> Vec<Field<String>> {
         self.items(name).into_iter().map(|item| self.reader.string(item, placeholder::in_text)).collect()

@@ -74,7 +74,9 @@ pub(super) fn pod_spec(reader: &Reader, at: At<'_>) -> PodSpec {
         share_process_namespace: fields.boolean("shareProcessNamespace"),
         host_network: fields.boolean("hostNetwork"),
         host_pid: fields.boolean("hostPID"),
-        node_name: fields.text("nodeName"),
+        node_name: Some(fields.text("nodeName"))
+            .filter(|it| !it.known().is_some_and(String::is_empty))
+            .unwrap_or_default(),
         node_selector: fields.labels("nodeSelector"),
         node_terms: nodes.as_ref().map(node_terms).unwrap_or_default(),
         node_wishes: nodes.as_ref().map(node_wishes).unwrap_or_default(),
@@ -121,7 +123,7 @@ fn container(fields: &Fields<'_, '_>, pod: Node<'_>) -> Container {
         name,
         image_pattern: if image.is_unknown() { written(fields, "image").map(Box::from) } else { None },
         image,
-        command: fields.words("command"),
+        command: fields.words("command").filter(|words| !words.is_empty()),
         args: fields.words("args"),
         working_dir: written(fields, "workingDir")
             .filter(|path| !placeholder::in_text(path) && path.starts_with('/'))
@@ -316,7 +318,7 @@ fn config_volume(volume: &Fields<'_, '_>, fields: &Fields<'_, '_>, modes: &Field
 fn container_port(fields: &Fields<'_, '_>) -> ContainerPort {
     ContainerPort {
         span: fields.place().span,
-        name: fields.text("name"),
+        name: fields.name("name"),
         port: fields.int("containerPort"),
         host_port: fields.int("hostPort"),
         host_ip: fields.text("hostIP"),

@@ -10,7 +10,7 @@ use super::Workshop;
 use super::tasks::{Step, Task};
 use crate::cli::charts::run::Found;
 use crate::cli::helm::Refusal;
-use crate::cluster::DEFAULT_GRACE_PERIOD;
+use crate::cluster::{DEFAULT_GRACE_PERIOD, GRACE};
 use crate::compose::helm::{Difference, differences};
 use crate::source::SourceId;
 use crate::yaml;
@@ -183,7 +183,6 @@ fn repeated_keys(text: &str) -> usize {
 /// no grace period below its own; and no hook where that makes a gap longer, or leaves less of a short grace period.
 fn suits_all(difference: &Difference, text: &str) -> bool {
     const AT_ONCE: &[&str] = &["strategy", "updateStrategy", "replicas", "minReplicas", "minReplicaCount"];
-    const GRACE: &str = "terminationGracePeriodSeconds";
     let lines = || {
         text.split("\n---").filter(|it| it.contains(&difference.object.template)).flat_map(str::lines).map(str::trim)
     };

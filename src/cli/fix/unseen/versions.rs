@@ -1,5 +1,6 @@
 //! The version of Kubernetes that a repository makes its cluster with.
 
+use crate::cluster::Feature;
 use crate::policy::Version;
 
 /// How Terraform, kubespray, k3s, kubeadm, kOps and the command lines of clouds are told, in small letters.
@@ -14,10 +15,7 @@ const KEYS: &[&str] = &[
     "min_master_version",
 ];
 
-/// The first one whose API server takes `preStop.sleep` as it comes.
-const WITH_SLEEP: Version = Version::new(1, 30);
-
-/// A version before that one which a text asks for.
+/// A version without `preStop.sleep` that a text asks for.
 pub(super) fn too_old(text: &str) -> Option<Version> {
     let text = text.to_ascii_lowercase();
     let of_eksctl = text.contains("eksctl.io/").then_some("\n  version:");
@@ -29,7 +27,7 @@ pub(super) fn too_old(text: &str) -> Option<Version> {
         let minor = value.trim_start_matches([' ', '"', '\'', '=', ':', 'v']).strip_prefix("1.")?;
         Some(Version::new(1, minor.split(|it: char| !it.is_ascii_digit()).next()?.parse().ok()?))
     });
-    versions.find(|version| *version < WITH_SLEEP)
+    versions.find(|version| !Feature::NativeSleep.is_in(*version))
 }
 
 #[cfg(test)]

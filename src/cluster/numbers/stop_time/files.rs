@@ -14,6 +14,7 @@ const MOST: usize = 5000;
 pub(super) fn documents(source: SourceId, name: &str, text: &str) -> Vec<Entries> {
     match name.trim_end_matches(".erb").rsplit('.').next() {
         Some("yaml" | "yml" | "json") => trees(source, text),
+        _ if text.starts_with("{\"") => trees(source, text),
         Some("py" | "rb") => {
             // What is indented holds under a condition.
             let sure = |line: &str| {

@@ -4,7 +4,8 @@ use std::borrow::Cow;
 
 use super::programs::Program;
 use crate::cluster::platform::mounted::Variable;
-use crate::cluster::{Cluster, ContainerRef, Image};
+use crate::cluster::{Cluster, ContainerRef, Image, Process};
+use crate::hook::Pid1;
 use crate::model::Container;
 use crate::source::Span;
 
@@ -54,6 +55,11 @@ pub(super) struct Arguments<'s> {
 impl<'c> Start<'c> {
     pub(super) fn new(cluster: &'c Cluster<'_>, container: ContainerRef<'c>) -> Self {
         let variables = cluster.written_variables(container);
+        // A script with several ends may as well run another program.
+        let has_one_end = |script: &String| script.matches("exec ").count() == 1 && !script.contains("esac");
+        let scripted = cluster
+            .process_of(container)
+            .filter(|it| it.entry.pid1 == Pid1::Exec && it.entry.file.as_ref().is_some_and(has_one_end));
         let container = container.container;
         let image = container.image().map(|image| Image::parse(image).name);
         let mut start = Self { container, variables, words: Vec::new(), image, runtime: None };
@@ -63,6 +69,11 @@ impl<'c> Start<'c> {
             let Some(place) = item.place() else { continue };
             let words = start.words_of(item.known().map_or(UNKNOWN, String::as_str));
             start.words.extend(words.into_iter().map(|word| (word, place)));
+        }
+        if let Some(Process { entry, place, .. }) = scripted {
+            let words = entry.command.iter().map(|word| start.filled(word, entry.file.as_deref()));
+            let words: Vec<String> = [";".to_owned()].into_iter().chain(words).collect();
+            start.words.extend(words.into_iter().map(|word| (word.into(), place)));
         }
         let known = |name: &str| RUNTIMES.iter().find(|(_, names)| names.contains(&name)).map(|(runtime, _)| *runtime);
         let names = image.into_iter().chain(start.words.iter().map(|(word, _)| last_part(word)));
