@@ -129,7 +129,7 @@
 - name: Neo4j
   images: [neo4j]
   servers: [neo4j]
-  folders: [/data, /bitnami/neo4j]
+  folders: [/data, /var/lib/neo4j/data, /bitnami/neo4j]
   without: [cypher-shell, neo4j-admin]
   source: https://github.com/neo4j/docker-neo4j/issues/215
 

@@ -825,3 +825,16 @@ fn a_plain_folder_that_none_of_many_applications_names_is_an_info() {
         assert_eq!(first_finding("pdb-blocks-eviction", &files)["severity"], severity, "{orders}{text}");
     }
 }
+
+#[test]
+fn no_budget_is_added_that_a_patch_of_the_workload_would_hit() {
+    let web = deployment("          image: registry.tide.net/tide:1");
+    let service = SERVICE.replace("name: tide", "name: front");
+    for (target, is_fixed) in [("name: tide", false), ("kind: Deployment", true)] {
+        let patch = format!("{{target: {{{target}}}, patch: '- {{op: add, path: /spec/replicas, value: 5}}'}}");
+        let recipe = format!("resources: [web.yaml, service.yaml]\npatches: [{patch}]\n");
+        let folder = project(&[("kustomization.yaml", &recipe), ("web.yaml", &web), ("service.yaml", &service)]);
+        let (_, diff, _) = run(&folder, &["--diff", "--unsafe-fixes", "--select=missing-pdb"]);
+        assert_eq!(diff.contains("PodDisruptionBudget"), is_fixed, "{target}");
+    }
+}

@@ -115,7 +115,9 @@ impl Cluster<'_> {
         let mut custom = self.relations.custom.iter().filter_map(|&id| self.objects.get(id as usize));
         keda || keys.map(|label| &label.key).any(|key| begins(&WAKING_KEYS, key))
             || custom.any(|custom| {
-                holds(&WAKING_KINDS, &custom.kind) && self.distance(custom, workload.object) <= Distance::Near
+                // A Rollout is among these where its `workloadRef` leads to nothing here.
+                (holds(&WAKING_KINDS, &custom.kind) || custom.kind.value == "Rollout")
+                    && self.distance(custom, workload.object) <= Distance::Near
             })
     }
 

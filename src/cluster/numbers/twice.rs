@@ -390,7 +390,7 @@ fn a_volume(object: &Object) -> Option<&PersistentVolume> {
 /// The volumes among the manifests that are folders of a node.
 #[derive(Default)]
 pub(in crate::cluster) struct NodeVolumes {
-    names: HashSet<String>,
+    pub(in crate::cluster) names: HashSet<String>,
     /// The storage classes by which claims ask for them.
     pub(in crate::cluster) classes: HashSet<String>,
 }

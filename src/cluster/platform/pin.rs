@@ -86,6 +86,8 @@ impl Cluster<'_> {
         let volumes = self.template_of(workload).map(|template| template.spec.volumes.as_slice()).unwrap_or_default();
         volumes.iter().any(|volume| matches!(&volume.storage, Storage::HostPath(path) if !is_of_system(path)))
             || self.has_node_local_claim(workload)
+            || self.node_local_claims(workload).is_some()
+            || workload.claim_templates > 0 && !self.node_volumes().names.is_empty()
     }
 
     /// The claim of a workload whose volume is a folder of one node.

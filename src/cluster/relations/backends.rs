@@ -82,7 +82,7 @@ impl Cluster<'_> {
             || may_lead && may_take_target(route);
         let is_certain = !may_answer
             && targets.next().is_none()
-            && self.is_only_service(route.object, service)
+            && self.is_only_service(route.object, service, &port.value)
             && !self.has_canary(service.object, name);
         let only = || usable().next().filter(|only| usable().count() == 1 && speaks_with(route.object, only));
         let lacks = protocol.filter(|_| usable().next().is_none());
@@ -140,12 +140,14 @@ impl Cluster<'_> {
         containers.into_iter().any(|container| self.texts_of(container).iter().any(|(_, text)| is_address(text)))
     }
 
-    /// Whether a Service is the only one near a route that may be meant by its name, and has ports of its own.
-    fn is_only_service(&self, route: &Object, service: Of<'_, Service>) -> bool {
+    /// Whether a Service is the only one near a route that may be meant by its name, and has ports of its own. Namesakes that
+    /// lack a port, too, make no difference for it.
+    fn is_only_service(&self, route: &Object, service: Of<'_, Service>, port: &PortRef) -> bool {
         let name = service.object.name();
         let is_rival = |other: Of<'_, Service>| {
             other.id != service.id
                 && other.object.name() == name
+                && (other.selector.is_none() || other.ports.iter().any(|own| leads_to(own, port)))
                 && self.share_namespace(other.object, service.object)
                 && [route, service.object].iter().any(|one| self.distance(one, other.object) <= Distance::Near)
         };
@@ -208,6 +210,8 @@ fn redirects_all(route: &Object) -> bool {
 
 /// Whether annotations tell ingress-nginx what to answer, so that it may ask no Service: a redirect, or lines of its own.
 fn answers_itself(route: &Object) -> bool {
-    const ENDS: &[&str] = &["/permanent-redirect", "/temporal-redirect", "-snippet"];
-    route.metadata.annotations.entries.iter().any(|label| ENDS.iter().any(|end| label.key.ends_with(end)))
+    const ANSWERS: &[&str] = &["_by_lua", "_pass", "alias", "deny", "error_page", "return", "rewrite", "root"];
+    let answers = |text: &String| ANSWERS.iter().any(|word| text.contains(word));
+    let mut annotations = route.metadata.annotations.entries.iter();
+    redirects_all(route) || annotations.any(|it| it.key.ends_with("-snippet") && it.value.known().is_none_or(answers))
 }

@@ -1,6 +1,6 @@
 //! What an autoscaler that scales nothing was probably meant to scale.
 
-use super::near_miss::resembles;
+use super::near_miss::{is_slip_for, resembles};
 use crate::cluster::{Cluster, Distance, Of, WorkloadRef};
 use crate::model::{Autoscaler, AutoscalerKind, Body, Field, Object, TargetRef, group_of, is_custom, relevant};
 
@@ -100,7 +100,10 @@ impl Cluster<'_> {
             // From another file of the folder, a name has to be nearly the same.
             let like = |workload: &&WorkloadRef<'c>| {
                 let its = workload.object.name();
-                its == name || resembles(its, name) || is_in_file(workload) && its == own
+                its == name
+                    || resembles(its, name)
+                    || is_slip_for(autoscaler.object, name, its)
+                    || is_in_file(workload) && its == own
             };
             let mut like = near.iter().filter(like).filter(free);
             like.next().filter(|_| like.next().is_none())

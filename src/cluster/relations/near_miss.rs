@@ -120,7 +120,9 @@ impl Cluster<'_> {
                         is_misspelled(wanted, actual) || is_slip_for(service.object, wanted, actual)
                     }) && service.object.name() != wanted
                         || named_by.as_ref().is_some_and(|own| is_slip_of_key(key, own));
-                    same_name && similar || (alone || is_slip) && (same_name || similar && !made_by_operator)
+                    // No operator makes pods for a word that the Service's own name spells otherwise.
+                    let is_sure = is_slip && actual.as_ref().is_some_and(|it| is_slip_for(service.object, wanted, it));
+                    is_sure || same_name && similar || (alone || is_slip) && (same_name || similar && !made_by_operator)
                 }
             }
         })
@@ -277,7 +279,7 @@ pub(super) fn resembles(a: &str, b: &str) -> bool {
 }
 
 /// Whether an object asks for a short word with a slip in it, and is called after the word without.
-fn is_slip_for(object: &Object, wanted: &str, actual: &str) -> bool {
+pub(super) fn is_slip_for(object: &Object, wanted: &str, actual: &str) -> bool {
     is_short_slip(wanted, actual) && object.name().split('-').any(|word| word == actual)
 }
 

@@ -99,6 +99,11 @@ impl Cluster<'_> {
         // `Recreate` would stop all that an autoscaler has started.
         let may_be_many = self.most_replicas(workload).is_some_and(|(most, _)| most > 1)
             && self.obstacles(workload).iter().all(Obstacle::is_of_each_pod);
+        let hook = self.containers(workload).filter_map(|it| Some(self.hook_of(it)?.duration.lower.as_secs())).max();
+        let stays = hook.min(self.grace_of(workload).map(|grace| grace.duration().as_secs()));
+        if let Some(seconds @ 300..) = stays {
+            return format!("shorten the hook, by which the old pod stays for {seconds} s, and then {ONE_LESS}{after}");
+        }
         match workload.kind {
             WorkloadKind::Deployment | WorkloadKind::DeploymentConfig if !may_be_many => {
                 self.advise_recreate(workload, "", &format!(", or {ONE_LESS}{after}"))
