@@ -1,4 +1,4 @@
-//! Dockerfiles, scripts and Terraform beside the manifests, which are found with them, and read only if somebody asks.
+//! Dockerfiles, scripts and what makes clusters, which are found with the manifests, and read only if somebody asks.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::io::Read;
@@ -8,17 +8,23 @@ use std::sync::{Arc, LazyLock, Mutex, OnceLock, PoisonError};
 use foldhash::HashMap;
 
 use super::called;
-use super::paths::{context_of, slashes};
+use super::paths::{context_of, name_of, slashes};
 use super::{programs, versions};
-use crate::cluster::{Interpreter, Repositories, Repository, is_dockerfile};
+use crate::cluster::{Interpreter, Repositories, Repository, is_dockerfile, is_script};
 use crate::policy::Version;
 
 /// Longer files are no recipes, and no scripts that somebody understands.
 const LONGEST: u64 = 256 * 1024;
 
+/// Whether a file may say what runs in an image, by its name.
+pub(super) fn is_for_images(name: &str) -> bool {
+    is_script(name) || is_dockerfile(name)
+}
+
 /// The repositories that some files are in.
-pub(super) fn repositories(files: Vec<PathBuf>) -> Repositories {
-    let (of_terraform, files): (Vec<_>, Vec<_>) = files.into_iter().partition(|file| versions::is_of_terraform(file));
+pub(super) fn repositories(mut files: Vec<PathBuf>) -> Repositories {
+    let makers = files.iter().filter(|file| versions::may_make_cluster(&name_of(file))).cloned().collect();
+    files.retain(|file| is_for_images(&name_of(file)));
     let build_images = files.iter().any(|file| is_dockerfile(&slashes(file)));
     let all: OnceLock<BTreeMap<PathBuf, Arc<Repository>>> = OnceLock::new();
     let known: Mutex<HashMap<PathBuf, Option<PathBuf>>> = Mutex::default();
@@ -44,13 +50,14 @@ pub(super) fn repositories(files: Vec<PathBuf>) -> Repositories {
     };
     let (played_in, stoppers_in) = (once_a_folder(called::played_in), once_a_folder(called::stoppers_in));
     let commands_in = once_a_folder(called::commands_in);
-    let applied_in = once_a_folder(called::applied_in);
+    let applied_in = Arc::new(once_a_folder(called::applied_in));
+let applied_too = Arc::clone(&applied_in);
     let repositories = repositories
-        .with_players(move |manifest| called::player_of(Path::new(manifest), &played_in))
+        .with_players(move |manifest| called::player_of(Path::new(manifest), &played_in, &*applied_too))
         .with_stoppers(move |manifest, workload| called::stopper_of(Path::new(manifest), workload, &stoppers_in))
         .with_commands(move |manifest| called::commands_above(Path::new(manifest), &commands_in))
-        .with_appliers(move |manifest| called::is_applied(Path::new(manifest), &applied_in))
-        .with_old_clusters(old_clusters(of_terraform));
+        .with_appliers(move |manifest| called::is_applied(Path::new(manifest), &*applied_in))
+        .with_old_clusters(old_clusters(makers));
     repositories.with_fillers(|manifest| programs::filler_of(Path::new(manifest))).with_listeners(listens)
 }
 

@@ -142,8 +142,8 @@ pub(super) fn played_in(folder: &Path) -> Named {
 }
 
 /// The file that says that Podman runs a manifest, which may be the manifest itself, unless another one says to apply it to
-/// a cluster. `played` tells what [`played_in`] does.
-pub(super) fn player_of(manifest: &Path, played: &dyn Fn(&Path) -> Named) -> Option<String> {
+/// a cluster. `played` and `applied` tell what [`played_in`] and [`applied_in`] do.
+pub(super) fn player_of(manifest: &Path, played: &dyn Fn(&Path) -> Named, applied: &dyn Fn(&Path) -> Arc<[String]>) -> Option<String> {
     let top = context_of(manifest.parent()?)?;
     let location = slashes(manifest);
     let naming = |named: Named| named.iter().find(|(_, path)| may_lead_to(path, &location)).map(|it| it.0.clone());
@@ -154,7 +154,7 @@ pub(super) fn player_of(manifest: &Path, played: &dyn Fn(&Path) -> Named) -> Opt
         heading.any(|line| marks.iter().any(|mark| line.contains(mark))).then(|| manifest.to_owned())
     });
     let player = nearest(manifest, &top, |folder| by_itself.clone().or_else(|| naming(played(folder))))?;
-    (!is_applied(manifest, &applied_in)).then_some(player)
+    (!is_applied(manifest, applied)).then_some(player)
 }
 
 /// The commands of the scripts and pipelines among these files that change objects or manifests.
@@ -330,7 +330,7 @@ mod tests {
             fs::create_dir_all(path.parent().unwrap()).unwrap();
             fs::write(path, text).unwrap();
         };
-        let player = |path: &str| player_of(&folder.path().join(path), &played_in);
+        let player = |path: &str| player_of(&folder.path().join(path), &played_in, &applied_in);
         fs::create_dir(folder.path().join(".git")).unwrap();
         write("k8s/web.yaml", "kind: Pod\n");
         write("k8s/cache.yaml", "# Created with podman-4.9.4\n\nkind: Pod\n");

@@ -1,7 +1,5 @@
 //! The version of Kubernetes that a repository makes its cluster with.
 
-use std::path::Path;
-
 use crate::cluster::Feature;
 use crate::policy::Version;
 
@@ -17,9 +15,16 @@ const KEYS: &[&str] = &[
     "min_master_version",
 ];
 
-/// Whether a file is one of Terraform's.
-pub(super) fn is_of_terraform(file: &Path) -> bool {
-    file.extension().is_some_and(|ending| ending == "tf" || ending == "tfvars")
+/// Whether a file is worth reading for that in every run, by its name: Terraform's, `create-cluster.sh`, `eksctl.yaml`.
+pub(super) fn may_make_cluster(name: &str) -> bool {
+    let Some((stem, ending)) = name.rsplit_once('.') else { return false };
+    let has = |words: &[&str]| stem.split(['-', '_', '.']).any(|word| words.contains(&word));
+    match ending {
+        "tf" | "tfvars" => true,
+        "sh" => has(&["cluster", "eks", "gke", "k3s"]) && !has(&["e2e", "kind", "test"]),
+        "yaml" | "yml" => matches!(stem, "cluster" | "cluster-config") || stem.starts_with("eks"),
+        _ => false,
+    }
 }
 
 /// A version without `preStop.sleep` that a text asks for.

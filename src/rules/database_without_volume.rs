@@ -39,6 +39,11 @@ fn without(cluster: &Cluster, store: Store<'_>, place: Option<Span>) -> Finding 
         Some(partner) => format!("see to it that its {partner} keeps its own, or it will not start again; {help}"),
         None => help,
     };
+    let help = match (place, store.folder()) {
+        (Some(_), _) => help,
+        (None, Some(folder)) => format!("{help}; {}", mount_at(folder)),
+        (None, None) => format!("{help}; mount the volume where its settings have it write"),
+    };
     let (system, name) = (store.system, store.container.name());
     let message = format!(
         "the data of {system} in container `{name}` are gone with its pod: each update and each drain deletes them"
@@ -57,11 +62,7 @@ fn missed(cluster: &Cluster, store: Store<'_>, missed: Missed<'_>) -> Finding {
     let mount = match variable.filter(|_| !is_folder || is_covered) {
         Some(variable) if is_covered => format!("set `{variable}: {}/files`", mounted.trim_end_matches('/')),
         Some(variable) => format!("set `{variable}: {}/data`", mounted.trim_end_matches('/')),
-        // These images do not run as root.
-        None if writes_to.starts_with("/bitnami") => {
-            format!("mount the volume at `{writes_to}`, with `fsGroup: 1001` in the pod's `securityContext`")
-        }
-        None => format!("mount the volume at `{writes_to}`"),
+        None => mount_at(writes_to),
     };
     let stops_first = cluster.strategy_of(workload) == StrategyKind::Recreate;
     let help = match workload.kind {
@@ -86,6 +87,12 @@ fn missed(cluster: &Cluster, store: Store<'_>, missed: Missed<'_>) -> Finding {
         Some(volume) => finding.because(volume.place.place(), format!("mounted at `{mounted}`")),
         None => finding,
     }
+}
+
+fn mount_at(folder: &str) -> String {
+    // These images do not run as root.
+    let group = if folder.starts_with("/bitnami") { ", with `fsGroup: 1001` in the pod's `securityContext`" } else { "" };
+    format!("mount the volume at `{folder}`{group}")
 }
 
 /// `initdb` wants an empty folder, and a new disk has `lost+found`.

@@ -9,7 +9,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         let Some(image) = container.image().map(Image::parse) else { continue };
         let Some(since) = image.cuts_requests_until() else { continue };
         if container.only_waits()
-            || runs_another_program(container)
+            || container.starts_no_web_server()
             || quits_and_waits(cluster, container, &image)
             || container.lifecycle.as_ref().is_some_and(|lifecycle| !lifecycle.stop_signal.is_absent())
         {
@@ -45,15 +45,6 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         finding.timeline = cluster.timeline(container);
         out.push(finding);
     }
-}
-
-/// Whether `command` starts neither such a server nor a script that may: the image stands in for one that a pipeline names.
-fn runs_another_program(container: ContainerRef<'_>) -> bool {
-    const STARTERS: &[&str] = &["/", "apache", "haproxy", "httpd", "nginx", "openresty", ".sh", "$"];
-    let is_other = |word: &str| {
-        word.ends_with("/sh") || word.ends_with("/bash") || !STARTERS.iter().any(|starter| word.contains(starter))
-    };
-    container.command.is_some() && container.container.words().all(|word| word.is_some_and(is_other))
 }
 
 /// The file that nginx removes when it is gone.

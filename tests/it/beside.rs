@@ -851,6 +851,19 @@ fn a_cluster_that_terraform_makes_gets_a_hook_that_it_knows() {
 }
 
 #[test]
+fn a_cluster_that_a_script_or_eksctl_makes_gets_a_hook_that_it_knows() {
+    let web = deployment("          image: registry.tide.net/tide:1");
+    for (maker, hook) in [
+        (("create-cluster.sh", "gcloud container clusters create tide --cluster-version 1.29\n"), "{exec:"),
+        (("cluster.yaml", "apiVersion: eksctl.io/v1alpha5\nmetadata:\n  version: '1.28'\n"), "{exec:"),
+        (("kind-cluster.sh", "KUBE_VERSION=1.27\n"), "{sleep:"),
+    ] {
+        let finding = first_finding("missing-prestop-delay", &[("web.yaml", &web), ("service.yaml", SERVICE), maker]);
+        assert!(finding["help"].as_str().unwrap().contains(hook), "{finding}");
+    }
+}
+
+#[test]
 fn a_start_script_hands_on_the_arguments_of_the_manifest() {
     let web =
         deployment("          image: example/tide\n          command: [./docker/start.sh, --graceful-timeout, '90']");

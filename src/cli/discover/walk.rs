@@ -6,8 +6,8 @@ use ignore::{DirEntry, WalkBuilder, WalkState};
 
 use super::{is_named_like_a_manifest, name};
 use crate::cli::paths::OF_TEMPLATES;
-use crate::cli::versions::is_of_terraform;
-use crate::cluster::{is_dockerfile, is_script};
+use crate::cli::versions::may_make_cluster;
+use crate::cli::beside::is_for_images;
 
 /// Two threads halve the time of a large project; more of them wait for one another.
 const WALKERS: usize = 2;
@@ -74,7 +74,7 @@ fn see_entry(entry: DirEntry, counts: &dyn Fn(&Path) -> bool, see: &mut impl FnM
     } else if !is_named_like_a_manifest(entry.path()) {
         let name = name(entry.path());
         if kind.is_file()
-            && (is_script(name) || is_dockerfile(name) || is_of_terraform(entry.path()))
+            && (is_for_images(name) || may_make_cluster(name))
             && counts(entry.path())
         {
             see(Seen::Beside(entry.into_path()));
@@ -84,6 +84,9 @@ fn see_entry(entry: DirEntry, counts: &dyn Fn(&Path) -> bool, see: &mut impl FnM
     } else if !counts(entry.path()) {
         // Nobody asked for it.
     } else if kind.is_file() {
+        if may_make_cluster(name(entry.path())) {
+            see(Seen::Beside(entry.path().to_owned()));
+        }
         see(Seen::File(entry.into_path()));
     } else if let Some(target) = std::fs::canonicalize(entry.path()).ok().filter(|target| target.is_file()) {
         // It may be in a folder that is not entered otherwise. Links to folders may form a circle, and a dangling link has

@@ -57,6 +57,15 @@ impl ContainerRef<'_> {
     pub fn only_waits(&self) -> bool {
         waits(self.container)
     }
+
+    /// Whether `command` starts neither a web server nor a script that may: its image stands in for one that a pipeline names.
+    pub fn starts_no_web_server(&self) -> bool {
+        const STARTERS: &[&str] = &["/", "apache", "haproxy", "httpd", "nginx", "openresty", ".sh", "$"];
+        let is_other = |word: &str| {
+            word.ends_with("/sh") || word.ends_with("/bash") || !STARTERS.iter().any(|starter| word.contains(starter))
+        };
+        self.command.is_some() && self.container.words().all(|word| word.is_some_and(is_other))
+    }
 }
 
 fn waits(container: &Container) -> bool {

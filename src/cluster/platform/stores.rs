@@ -1,120 +1,12 @@
 //! Servers that keep data, and where they keep it.
 
-use std::sync::LazyLock;
+mod systems;
 
-use foldhash::HashMap;
-use serde::Deserialize;
-
-use super::alone::{election_by_flag, is_in_front};
-use super::data;
+use self::systems::{System, system_by_image, system_of};
 use super::image::{Image, is_sidecar};
 use crate::cluster::{Cluster, ContainerRef, WorkloadRef};
 use crate::model::{EnvSource, EnvVar, Mount, Storage, Volume};
 use crate::source::Span;
-
-/// A row of `data/stores.yaml`, where its fields are explained.
-#[derive(Deserialize)]
-#[serde(deny_unknown_fields)]
-struct System {
-    name: String,
-    images: Vec<String>,
-    servers: Vec<String>,
-    folders: Vec<String>,
-    #[serde(default)]
-    port: Option<i64>,
-    #[serde(default)]
-    own_volume: Option<OwnVolume>,
-    #[serde(default)]
-    bitnami: Vec<String>,
-    #[serde(default)]
-    made_by: Vec<String>,
-    #[serde(default)]
-    begins_in: Option<String>,
-    #[serde(default)]
-    variables: Vec<String>,
-    #[serde(default)]
-    flags: Vec<String>,
-    #[serde(default)]
-    without: Vec<String>,
-    #[serde(default)]
-    waits: bool,
-    #[serde(default)]
-    expendable: bool,
-    #[serde(default)]
-    partner: Option<Partner>,
-    #[cfg_attr(not(test), expect(dead_code, reason = "for people, and for the test that each row has one"))]
-    source: String,
-}
-
-/// Another server without whose data those of a system are of no use.
-#[derive(Deserialize)]
-#[serde(deny_unknown_fields)]
-struct Partner {
-    name: String,
-    variable: String,
-}
-
-/// A volume that the official image of a system declares.
-#[derive(Deserialize)]
-#[serde(deny_unknown_fields)]
-struct OwnVolume {
-    folder: String,
-    #[serde(default)]
-    before: Option<u32>,
-}
-
-impl OwnVolume {
-    fn is_in(&self, image: &Image<'_>) -> bool {
-        let major = image.version().first().copied();
-        self.before.is_none_or(|before| major.is_some_and(|major| major < before))
-    }
-
-    /// Whether it hides what is mounted at a path. The runtime lets go of it only for a mount at the very same path.
-    /// Source: containerd `internal/cri/server/container_create.go`, `volumeMounts`.
-    fn hides(&self, path: &str, image: &Image<'_>) -> bool {
-        self.is_in(image) && is_within(&self.folder, path) && path.trim_end_matches('/') != self.folder
-    }
-
-    /// Whether a path is below the folder of the data, where the server only writes if it is told to.
-    fn has_below(&self, path: &str) -> bool {
-        is_within(path, &self.folder) && path.trim_end_matches('/') != self.folder
-    }
-}
-
-impl System {
-    /// Where an image keeps its data, if a path is where only those of other makers do: a folder, or words for it.
-    fn home_beside(&'static self, image: &Image<'_>, path: &str) -> Option<&'static str> {
-        const BITNAMI: &[&str] = &["bitnami", "bitnamilegacy", "bitnamisecure"];
-        let is_bitnami = image.repository.split('/').any(|part| BITNAMI.contains(&part));
-        let is_own = self.images.iter().any(|name| image.is_official(name))
-            || self.made_by.iter().any(|end| image.last(2) == end);
-        let for_bitnami = is_within(path, "/bitnami");
-        if !(is_bitnami && !for_bitnami || is_own && !is_bitnami && for_bitnami) {
-            return None;
-        }
-        if !is_bitnami {
-            return self.home(image);
-        }
-        self.bitnami.iter().find(|home| home.ends_with(image.name)).or(self.bitnami.first()).map(String::as_str)
-    }
-
-    /// Where an image of its own makers does.
-    fn home(&'static self, image: &Image<'_>) -> Option<&'static str> {
-        let own_volume = self.own_volume.as_ref().filter(|own| own.is_in(image)).map(|own| &own.folder);
-        self.begins_in.as_ref().or(own_volume).or(self.folders.first()).map(String::as_str)
-    }
-}
-
-static SYSTEMS: LazyLock<Vec<System>> = LazyLock::new(|| data::rows(include_str!("../../../data/stores.yaml")));
-
-/// The first row of each image.
-static BY_IMAGE: LazyLock<HashMap<&str, usize>> = LazyLock::new(|| {
-    let rows = SYSTEMS.iter().enumerate().rev();
-    rows.flat_map(|(row, system)| system.images.iter().map(move |image| (image.as_str(), row))).collect()
-});
-
-/// What images call the script that starts their server.
-const START_SCRIPTS: &[&str] = &["docker-entrypoint.sh", "entrypoint.sh", "run.sh", "start.sh"];
 
 /// By how many letters a folder is called after a system: `postgres`, `mongo`.
 const LETTERS_OF_A_NAME: usize = 4;
@@ -177,6 +69,14 @@ impl Store<'_> {
     pub fn partner(&self) -> Option<&'static str> {
         let partner = system_of(self.container)?.partner.as_ref()?;
         self.container.env.iter().any(|entry| entry.name.ends_with(&partner.variable)).then_some(&partner.name)
+    }
+
+    /// The folder that it writes to, where its container or the maker of its image tells.
+    pub fn folder(&self) -> Option<&str> {
+        let (container, system) = (self.container, system_of(self.container)?);
+        let volumes = &container.workload.body.template.as_ref()?.spec.volumes;
+        let usual = || system.home(&Image::parse(container.image()?)).filter(|_| !has_settings(container, volumes));
+        named_folders(container, system).pop().or_else(|| usual()).filter(|it| it.starts_with('/') && !it.contains('$'))
     }
 
     /// Whether its data are in a folder of its node, which another node does not have.
@@ -365,62 +265,6 @@ fn mounted_elsewhere<'c>(
     })
 }
 
-fn system_by_image(container: ContainerRef<'_>) -> Option<&'static System> {
-    let image = Image::parse(container.container.image()?);
-    let row = |name: &str| BY_IMAGE.get(name).copied();
-    // Who copies images into a registry without folders keeps their maker in the name.
-    let name = image.name.strip_prefix("bitnami-").unwrap_or(image.name);
-    let first = row(without_version(name)).into_iter().chain(row(image.last(2))).min()?;
-    SYSTEMS.get(first)
-}
-
-/// The name of an image without the version and the system that Red Hat's have in it: `mysql` of `mysql-80-c9s`.
-fn without_version(name: &str) -> &str {
-    let Some((program, rest)) = name.split_once('-') else { return name };
-    let mut rest = rest.split('-');
-    let is_number = |part: &str| part.bytes().all(|byte| byte.is_ascii_digit());
-    let is_system =
-        |part: &str| ["c8s", "c9s", "c10s", "centos", "el", "fedora", "rhel"].iter().any(|name| part.starts_with(name));
-    if rest.next().is_some_and(is_number) && rest.all(is_system) { program } else { name }
-}
-
-/// The system of an image of any name that listens where the server does, and has a volume where that keeps its data.
-fn system_by_habits(container: ContainerRef<'_>) -> Option<&'static System> {
-    let own = container.container;
-    let volumes = container.workload.body.template.as_ref().map_or(&[][..], |template| &template.spec.volumes);
-    let is_of_files =
-        |name: Option<&String>| volumes.iter().any(|it| it.name.known() == name && it.storage == Storage::Files);
-    let system = SYSTEMS.iter().filter(|system| system.port.is_some()).find(|system| {
-        let is_for_data = |path: &str| system.folders.iter().any(|folder| may_hold_data(path, folder));
-        own.ports.iter().any(|port| port.port.known() == system.port.as_ref())
-            && own.mounts.iter().any(|mount| is_for_data(&mount.path) && !is_of_files(mount.volume.as_ref()))
-    });
-    system.filter(|_| !is_in_front(own))
-}
-
-fn system_of(container: ContainerRef<'_>) -> Option<&'static System> {
-    let system = system_by_image(container).or_else(|| system_by_habits(container))?;
-    let is_among = |names: &dyn Fn(&str) -> bool| {
-        let mut words = container.container.words().flatten().flat_map(str::split_whitespace);
-        words.any(|word| names(word) || names(word.rsplit('/').next().unwrap_or(word)))
-    };
-    // The start script of an image runs another script in place of the server.
-    let has_script = container
-        .container
-        .words()
-        .next()
-        .flatten()
-        .is_some_and(|it| it.starts_with('/') && it.rsplit('.').next() == Some("sh"));
-    let is_started = container.container.command.is_none() && !has_script
-        || is_among(&|word| START_SCRIPTS.contains(&word) || system.servers.iter().any(|known| known == word));
-    let is_other = is_among(&|word| {
-        system.without.iter().any(|known| known == word || Some(known.as_str()) == word.split('=').next())
-    });
-    // An operator may be called after what it looks after.
-    let knows_elections = is_among(&|word| election_by_flag(word).is_some());
-    (is_started && !is_other && !knows_elections).then_some(system)
-}
-
 /// The folders that a container's variables and flags name.
 fn named_folders<'c>(container: ContainerRef<'c>, system: &System) -> Vec<&'c str> {
     let container = container.container;
@@ -477,13 +321,6 @@ fn is_within(path: &str, folder: &str) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
-
-    #[test]
-    fn every_row_is_read() {
-        let text = include_str!("../../../data/stores.yaml");
-        assert_eq!(SYSTEMS.len(), text.lines().filter(|line| line.starts_with("- ")).count());
-        assert!(SYSTEMS.iter().all(|system| system.source.starts_with("https://")));
-    }
 
     #[test]
     fn a_folder_holds_itself_and_what_is_below() {

@@ -189,7 +189,7 @@ impl Cluster<'_> {
             let until = "take an image that has `sleep`, or let the program itself wait";
             return format!("from Kubernetes 1.30 on, {advice}; until then {until} {delay} s before it stops");
         }
-        // Only what a chart promises, or an old cluster in Terraform, keeps it from the kubelet's own.
+        // Only what a chart promises, or an old cluster of the project, keeps it from the kubelet's own.
         if self.has(Feature::NativeSleep) && !is_native {
             return format!(
                 "{advice}, if the image has `sleep`; from Kubernetes 1.30 on, `sleep: {{seconds: {delay}}}` needs none"

@@ -42,10 +42,9 @@ pub(super) fn settle<'f>(found: &mut [Instance], worlds: &[&World], file: impl F
             idle.insert(&plain.name, Severity::Warning);
         }
     }
-    for Instance { found: (rule, finding), built, .. } in found {
-        let severity = finding.severity.unwrap_or(rule.severity);
-        if built.roots.iter().all(|root| idle.get(&*root.name).is_some_and(|most| severity <= *most)) {
-            finding.severity = Some(Severity::Info);
+    for it in found {
+        if it.built.roots.iter().all(|root| idle.get(&*root.name).is_some_and(|most| it.severity() <= *most)) {
+            it.found.1.severity = Some(Severity::Info);
         }
     }
 }

@@ -1,0 +1,191 @@
+//! Which server with data a container runs, and what is known about its images.
+
+use std::sync::LazyLock;
+
+use foldhash::HashMap;
+use serde::Deserialize;
+
+use super::{is_within, may_hold_data};
+use crate::cluster::ContainerRef;
+use crate::cluster::platform::alone::{election_by_flag, is_in_front};
+use crate::cluster::platform::data;
+use crate::cluster::platform::image::Image;
+use crate::model::Storage;
+
+/// A row of `data/stores.yaml`, where its fields are explained.
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(super) struct System {
+    pub(super) name: String,
+    pub(super) images: Vec<String>,
+    servers: Vec<String>,
+    pub(super) folders: Vec<String>,
+    #[serde(default)]
+    port: Option<i64>,
+    #[serde(default)]
+    pub(super) own_volume: Option<OwnVolume>,
+    #[serde(default)]
+    bitnami: Vec<String>,
+    #[serde(default)]
+    made_by: Vec<String>,
+    #[serde(default)]
+    begins_in: Option<String>,
+    #[serde(default)]
+    pub(super) variables: Vec<String>,
+    #[serde(default)]
+    pub(super) flags: Vec<String>,
+    #[serde(default)]
+    without: Vec<String>,
+    #[serde(default)]
+    pub(super) waits: bool,
+    #[serde(default)]
+    pub(super) expendable: bool,
+    #[serde(default)]
+    pub(super) partner: Option<Partner>,
+    #[cfg_attr(not(test), expect(dead_code, reason = "for people, and for the test that each row has one"))]
+    source: String,
+}
+
+/// Another server without whose data those of a system are of no use.
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(super) struct Partner {
+    pub(super) name: String,
+    pub(super) variable: String,
+}
+
+/// A volume that the official image of a system declares.
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(super) struct OwnVolume {
+    pub(super) folder: String,
+    #[serde(default)]
+    before: Option<u32>,
+}
+
+impl OwnVolume {
+    fn is_in(&self, image: &Image<'_>) -> bool {
+        let major = image.version().first().copied();
+        self.before.is_none_or(|before| major.is_some_and(|major| major < before))
+    }
+
+    /// Whether it hides what is mounted at a path. The runtime lets go of it only for a mount at the very same path.
+    /// Source: containerd `internal/cri/server/container_create.go`, `volumeMounts`.
+    pub(super) fn hides(&self, path: &str, image: &Image<'_>) -> bool {
+        self.is_in(image) && is_within(&self.folder, path) && path.trim_end_matches('/') != self.folder
+    }
+
+    /// Whether a path is below the folder of the data, where the server only writes if it is told to.
+    pub(super) fn has_below(&self, path: &str) -> bool {
+        is_within(path, &self.folder) && path.trim_end_matches('/') != self.folder
+    }
+}
+
+impl System {
+    /// Where an image keeps its data, if a path is where only those of other makers do: a folder, or words for it.
+    pub(super) fn home_beside(&'static self, image: &Image<'_>, path: &str) -> Option<&'static str> {
+        self.home(image).filter(|home| is_within(home, "/bitnami") != is_within(path, "/bitnami"))
+    }
+
+    /// Where an image does, if it is Bitnami's or of the system's own makers.
+    pub(super) fn home(&'static self, image: &Image<'_>) -> Option<&'static str> {
+        const BITNAMI: &[&str] = &["bitnami", "bitnamilegacy", "bitnamisecure"];
+        if image.repository.split('/').any(|part| BITNAMI.contains(&part)) {
+            let named = self.bitnami.iter().find(|home| home.ends_with(image.name));
+            return named.or(self.bitnami.first()).map(String::as_str);
+        }
+        let is_own = self.images.iter().any(|name| image.is_official(name))
+            || self.made_by.iter().any(|end| image.last(2) == end);
+        let own_volume = self.own_volume.as_ref().filter(|own| own.is_in(image)).map(|own| &own.folder);
+        let usual = match (self.folders.as_slice(), image.version().first()) {
+            // Each major version has a folder of its own: `influxdb`, `influxdb2`.
+            ([first, second, ..], major) if second.strip_suffix('2') == Some(first) => match major {
+                Some(1) => Some(first),
+                Some(2) => Some(second),
+                _ => None,
+            },
+            (folders, _) => folders.first(),
+        };
+        self.begins_in.as_ref().or(own_volume).or(usual).filter(|_| is_own).map(String::as_str)
+    }
+}
+
+static SYSTEMS: LazyLock<Vec<System>> = LazyLock::new(|| data::rows(include_str!("../../../../data/stores.yaml")));
+
+/// The first row of each image.
+static BY_IMAGE: LazyLock<HashMap<&str, usize>> = LazyLock::new(|| {
+    let rows = SYSTEMS.iter().enumerate().rev();
+    rows.flat_map(|(row, system)| system.images.iter().map(move |image| (image.as_str(), row))).collect()
+});
+
+/// What images call the script that starts their server.
+const START_SCRIPTS: &[&str] = &["docker-entrypoint.sh", "entrypoint.sh", "run.sh", "start.sh"];
+
+pub(super) fn system_by_image(container: ContainerRef<'_>) -> Option<&'static System> {
+    let image = Image::parse(container.container.image()?);
+    let row = |name: &str| BY_IMAGE.get(name).copied();
+    // Who copies images into a registry without folders keeps their maker in the name.
+    let name = image.name.strip_prefix("bitnami-").unwrap_or(image.name);
+    let first = row(without_version(name)).into_iter().chain(row(image.last(2))).min()?;
+    SYSTEMS.get(first)
+}
+
+/// The name of an image without the version and the system that Red Hat's have in it: `mysql` of `mysql-80-c9s`.
+fn without_version(name: &str) -> &str {
+    let Some((program, rest)) = name.split_once('-') else { return name };
+    let mut rest = rest.split('-');
+    let is_number = |part: &str| part.bytes().all(|byte| byte.is_ascii_digit());
+    let is_system =
+        |part: &str| ["c8s", "c9s", "c10s", "centos", "el", "fedora", "rhel"].iter().any(|name| part.starts_with(name));
+    if rest.next().is_some_and(is_number) && rest.all(is_system) { program } else { name }
+}
+
+/// The system of an image of any name that listens where the server does, and has a volume where that keeps its data.
+fn system_by_habits(container: ContainerRef<'_>) -> Option<&'static System> {
+    let own = container.container;
+    let volumes = container.workload.body.template.as_ref().map_or(&[][..], |template| &template.spec.volumes);
+    let is_of_files =
+        |name: Option<&String>| volumes.iter().any(|it| it.name.known() == name && it.storage == Storage::Files);
+    let system = SYSTEMS.iter().filter(|system| system.port.is_some()).find(|system| {
+        let is_for_data = |path: &str| system.folders.iter().any(|folder| may_hold_data(path, folder));
+        own.ports.iter().any(|port| port.port.known() == system.port.as_ref())
+            && own.mounts.iter().any(|mount| is_for_data(&mount.path) && !is_of_files(mount.volume.as_ref()))
+    });
+    system.filter(|_| !is_in_front(own))
+}
+
+pub(super) fn system_of(container: ContainerRef<'_>) -> Option<&'static System> {
+    let system = system_by_image(container).or_else(|| system_by_habits(container))?;
+    let is_among = |names: &dyn Fn(&str) -> bool| {
+        let mut words = container.container.words().flatten().flat_map(str::split_whitespace);
+        words.any(|word| names(word) || names(word.rsplit('/').next().unwrap_or(word)))
+    };
+    // The start script of an image runs another script in place of the server.
+    let has_script = container
+        .container
+        .words()
+        .next()
+        .flatten()
+        .is_some_and(|it| it.starts_with('/') && it.rsplit('.').next() == Some("sh"));
+    let is_started = container.container.command.is_none() && !has_script
+        || is_among(&|word| START_SCRIPTS.contains(&word) || system.servers.iter().any(|known| known == word));
+    let is_other = is_among(&|word| {
+        system.without.iter().any(|known| known == word || Some(known.as_str()) == word.split('=').next())
+    });
+    // An operator may be called after what it looks after.
+    let knows_elections = is_among(&|word| election_by_flag(word).is_some());
+    (is_started && !is_other && !knows_elections).then_some(system)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::SYSTEMS;
+
+    #[test]
+    fn every_row_is_read() {
+        let text = include_str!("../../../../data/stores.yaml");
+        assert_eq!(SYSTEMS.len(), text.lines().filter(|line| line.starts_with("- ")).count());
+        assert!(SYSTEMS.iter().all(|system| system.source.starts_with("https://")));
+    }
+
+}
