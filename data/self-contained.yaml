@@ -1,6 +1,6 @@
 # Programs of which a second copy needs more than a number, if they can have one at all: two plain ones behind one Service
 # answer differently. Servers with a data folder are in `stores.yaml`.
-# name: the last part of the image's repository.
+# name: the last part of the image's repository; with a slash, the last two.
 - {name: activemq, source: "https://activemq.apache.org/how-do-i-configure-distributed-queues-or-topics"}
 - {name: activemq-artemis, source: "https://github.com/apache/activemq-artemis/blob/04a9918ecdeecd1dca413ddecdce8418c35f002b/docs/user-manual/docker.adoc"}
 - {name: activemq-classic, source: "https://activemq.apache.org/how-do-i-configure-distributed-queues-or-topics"}
@@ -12,6 +12,7 @@
 - {name: chroma, source: "https://github.com/amikos-tech/chromadb-chart/issues/70"}
 - {name: consul, source: "https://github.com/docker-library/docs/blob/0ae36885f70c6b2c9cec9447aea87c58ac376e3c/consul/content.md"}
 - {name: couchdb, source: "https://github.com/docker-library/docs/blob/111a030b1ec3864ddbb833550b90fb695ec1b6d6/couchdb/content.md"}
+- {name: debezium/server, source: "https://debezium.io/documentation/reference/stable/operations/debezium-server.html"}
 - {name: dex, source: "https://dexidp.io/docs/configuration/storage/"}
 - {name: dokuwiki, source: "https://github.com/dokuwiki/docker"}
 - {name: drone, source: "https://docs.drone.io/server/storage/database"}
@@ -49,6 +50,7 @@
 - {name: portainer-ce, source: "https://docs.portainer.io/start/architecture"}
 - {name: pushgateway, source: "https://github.com/prometheus/pushgateway"}
 - {name: registry, source: "https://distribution.github.io/distribution/about/deploying/#load-balancing-considerations"}
+- {name: selenium/hub, source: "https://www.selenium.dev/documentation/grid/components/"}
 - {name: sonarqube, source: "https://github.com/SonarSource/helm-chart-sonarqube/issues/201"}
 - {name: spire-server, source: "https://spiffe.io/docs/latest/planning/scaling_spire/"}
 - {name: statsd, source: "https://github.com/statsd/statsd/blob/master/docs/cluster_proxy.md"}

@@ -61,7 +61,7 @@
   delay: {flags: [-Dquarkus.shutdown.delay], variables: [QUARKUS_SHUTDOWN_DELAY], keys: [quarkus.shutdown.delay]}
   profile: {flags: [-Dquarkus.profile], variables: [QUARKUS_PROFILE], keys: [quarkus.profile], default: prod}
   profile_key: "%*."
-  options: [JDK_JAVA_OPTIONS, JAVA_TOOL_OPTIONS]
+  options: [JAVA_OPTS_APPEND, JDK_JAVA_OPTIONS, JAVA_TOOL_OPTIONS]
   files: [application.yaml, application.yml, application.properties, application-*.properties]
   folders: [./config]
   paths: [QUARKUS_CONFIG_LOCATIONS]
@@ -74,7 +74,7 @@
   source: https://github.com/dotnet/runtime/blob/main/src/libraries/Microsoft.Extensions.Hosting/src/HostOptions.cs
 # Its own default is `development`, but images for a cluster set `production`.
 - name: Sidekiq
-  runs: [sidekiq]
+  runs: [sidekiq, sidekiqswarm]
   time: {flags: [-t, --timeout], keys: [timeout]}
   profile: {flags: [-e, --environment], variables: [APP_ENV, RAILS_ENV, RACK_ENV], default: production}
   profile_key: "*."

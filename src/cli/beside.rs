@@ -51,7 +51,7 @@ pub(super) fn repositories(mut files: Vec<PathBuf>) -> Repositories {
     let (played_in, stoppers_in) = (once_a_folder(called::played_in), once_a_folder(called::stoppers_in));
     let commands_in = once_a_folder(called::commands_in);
     let applied_in = Arc::new(once_a_folder(called::applied_in));
-let applied_too = Arc::clone(&applied_in);
+    let applied_too = Arc::clone(&applied_in);
     let repositories = repositories
         .with_players(move |manifest| called::player_of(Path::new(manifest), &played_in, &*applied_too))
         .with_stoppers(move |manifest, workload| called::stopper_of(Path::new(manifest), workload, &stoppers_in))

@@ -143,7 +143,11 @@ pub(super) fn played_in(folder: &Path) -> Named {
 
 /// The file that says that Podman runs a manifest, which may be the manifest itself, unless another one says to apply it to
 /// a cluster. `played` and `applied` tell what [`played_in`] and [`applied_in`] do.
-pub(super) fn player_of(manifest: &Path, played: &dyn Fn(&Path) -> Named, applied: &dyn Fn(&Path) -> Arc<[String]>) -> Option<String> {
+pub(super) fn player_of(
+    manifest: &Path,
+    played: &dyn Fn(&Path) -> Named,
+    applied: &dyn Fn(&Path) -> Arc<[String]>,
+) -> Option<String> {
     let top = context_of(manifest.parent()?)?;
     let location = slashes(manifest);
     let naming = |named: Named| named.iter().find(|(_, path)| may_lead_to(path, &location)).map(|it| it.0.clone());

@@ -294,7 +294,7 @@ impl File {
     }
 
     /// Whether its text says what is built, with patches and the like that are written in it, or with a set of folders.
-    fn decides_what_is_built(&self) -> bool {
+    pub(crate) fn decides_what_is_built(&self) -> bool {
         let changes = |object: &Object| matches!(&object.body, Body::Delivery(delivery) if delivery.changes);
         self.objects.iter().any(|object| changes(object) || is_set(object) || is_open_set(object))
     }

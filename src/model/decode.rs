@@ -240,7 +240,8 @@ impl Reader {
                 labels.incomplete = true;
                 continue;
             }
-            labels.entries.push(Label { key: entry.key.to_owned(), value, key_span: entry.key_span });
+            let placeholder = value.is_unknown().then(|| entry.value.text().trim_matches(['"', '\'']).into());
+            labels.entries.push(Label { key: entry.key.to_owned(), value, key_span: entry.key_span, placeholder });
         }
         labels
     }

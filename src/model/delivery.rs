@@ -32,6 +32,8 @@ pub struct ArgoSync {
     pub ignores: Vec<Kept>,
     /// `RespectIgnoreDifferences=true`
     pub respects: bool,
+    /// `Replace=true`
+    pub replaces: bool,
 }
 
 impl ArgoSync {

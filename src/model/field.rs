@@ -133,6 +133,8 @@ pub struct Label {
     pub value: Field<String>,
     /// The key's place.
     pub key_span: Span,
+    /// What is written for a value that is only known later.
+    pub placeholder: Option<Box<str>>,
 }
 
 impl Label {

@@ -91,7 +91,8 @@ fn missed(cluster: &Cluster, store: Store<'_>, missed: Missed<'_>) -> Finding {
 
 fn mount_at(folder: &str) -> String {
     // These images do not run as root.
-    let group = if folder.starts_with("/bitnami") { ", with `fsGroup: 1001` in the pod's `securityContext`" } else { "" };
+    let group =
+        if folder.starts_with("/bitnami") { ", with `fsGroup: 1001` in the pod's `securityContext`" } else { "" };
     format!("mount the volume at `{folder}`{group}")
 }
 

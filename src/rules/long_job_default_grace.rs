@@ -22,6 +22,11 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         };
         let minutes = deadline.value / 60;
         let place = deadline.place();
+        let anew = if cluster.is_unchangeable(workload.subject()) {
+            "; the pods of a Job that exists cannot be changed"
+        } else {
+            ""
+        };
         let mut finding = Finding::at(
             place,
             format!(
@@ -32,7 +37,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         )
         .label("a long job")
         .help(format!(
-            "{}, or annotate its pods with `cluster-autoscaler.kubernetes.io/safe-to-evict: \"false\"` and `karpenter.sh/do-not-disrupt: \"true\"`",
+            "{}, or annotate its pods with `cluster-autoscaler.kubernetes.io/safe-to-evict: \"false\"` and `karpenter.sh/do-not-disrupt: \"true\"`{anew}",
             if is_default {
                 "set `terminationGracePeriodSeconds` to the time in which it can finish or save its work"
             } else {

@@ -9,7 +9,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         let Some(image) = container.image().map(Image::parse) else { continue };
         let Some(since) = image.cuts_requests_until() else { continue };
         if container.only_waits()
-            || container.starts_no_web_server()
+            || cluster.has_stand_in_image(container)
             || quits_and_waits(cluster, container, &image)
             || container.lifecycle.as_ref().is_some_and(|lifecycle| !lifecycle.stop_signal.is_absent())
         {

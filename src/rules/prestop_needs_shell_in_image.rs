@@ -26,7 +26,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
                     "an image without a shell and coreutils"
                 },
             )
-            .help(advice.unwrap_or_else(|| format!("take a variant of the image that has `{program}`")))
+            .help(advice.unwrap_or_else(|| format!("take a variant of the image that has `{program}`, or from Kubernetes 1.30 on `sleep` in place of `exec`")))
             .repair(cluster.sleep_in_place_of(container, "exec", *meant))
             .about(container.subject());
             let tidies_up = cluster.hook_words(container).last().is_some_and(|script| script.starts_with("rm "));

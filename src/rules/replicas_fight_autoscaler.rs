@@ -31,6 +31,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         .because(autoscaler.object.title(), "it scales the workload")
         .help(match cluster.server_side_applier(workload) {
             None if cluster.ignores_in_vain(workload) => RESPECT,
+            None if cluster.is_replaced_by_syncs(workload) => LEAVE,
             None | Some(ServerSideApplier::Flux) if cluster.is_of_chart(workload.object) => UPGRADE,
             None => FORGET,
             Some(ServerSideApplier::Flux) => HAND_OVER,
@@ -61,4 +62,4 @@ const LEAVE: &str = "have Argo CD leave the number: `/spec/replicas` in `ignoreD
 const IGNORE: &str =
     "have Argo CD leave the number: add `/spec/replicas` to `ignoreDifferences`, which its syncs respect";
 const RESPECT: &str = "have Argo CD ignore `replicas` when it syncs, as it does when it compares: add \
-                       `RespectIgnoreDifferences=true` to `syncOptions` of the Application";
+                       `RespectIgnoreDifferences=true` to `syncOptions` of the Application, which holds for all that it ignores";

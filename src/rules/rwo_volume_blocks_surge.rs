@@ -54,7 +54,7 @@ fn report(cluster: &Cluster, workload: WorkloadRef<'_>, pods: i64, held: HeldCla
     let wants_no_gap = || workload.strategy.rolling.as_ref().is_some_and(|rolling| rolling.keeps_all().is_some());
     if held.by_pod {
         finding.severity(Severity::Error)
-    } else if pods == 1 && wants_no_gap() {
+    } else if pods == 1 && wants_no_gap() && !cluster.avoids_itself(workload) {
         finding.severity(Severity::Info)
     } else {
         finding

@@ -15,6 +15,10 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
                 let message = format!("{title} also sends the traffic of {rightful} to {other}, which {work}");
                 Finding::at(selector.place(), message)
             }
+            (Strangeness::Program, _) => Finding::at(
+                selector.place(),
+                format!("{title} also sends the traffic of {rightful} to {other}, which runs another program"),
+            ),
             (Strangeness::NoPort, PortRef::Number(port)) => Finding::at(
                 selector.place(),
                 format!("{title} also sends the traffic of {rightful} to {other}, which does not declare port {port}"),
@@ -32,10 +36,8 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
             ),
             Some((key, value)) => {
                 let add = format!("add `{key}: {value}` to the selector");
-                let repair = selector
-                    .labels
-                    .block
-                    .as_ref()
+                // Clients may count on what the other program answers.
+let repair = selector.labels.block.as_ref().filter(|_| stranger.why != Strangeness::Program)
                     .map(|block| Repair::risky(add.as_str()).set(block.span, &[key], value));
                 finding.help(format!("{add}, which only the right pods have")).repair(repair)
             }
@@ -59,7 +61,11 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
                 .because(stranger.port.place.place(), "the port")
                 .because(
                     stranger.workload.object.title(),
-                    if stranger.why == Strangeness::Job { "it has the port, too" } else { "it does not have the port" },
+                    if stranger.why == Strangeness::NoPort {
+                        "it does not have the port"
+                    } else {
+                        "it has the port, too"
+                    },
                 )
                 .because(stranger.rightful.object.title(), "this one is meant")
                 .about(service.subject()),

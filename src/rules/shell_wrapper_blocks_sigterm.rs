@@ -1,4 +1,4 @@
-use crate::cluster::{Blocked, Cluster, Starter};
+use crate::cluster::{Blocked, Cluster, Process, Starter};
 use crate::finding::{Finding, Severity};
 use crate::hook::Frame;
 
@@ -52,37 +52,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
             .label(format!("`{shell}` may stay in front of `{program}`"))
             .severity(Severity::Info),
         };
-        let command = process.short_call();
-        let advice = match process.entry.frame {
-            _ if blocked == Blocked::InPassing => format!("let the `trap` wait as well: `{told}; wait`"),
-            _ if blocked == Blocked::BetweenChores => {
-                "begin the script with `trap exit TERM` and write `& wait` behind its `sleep`, or make it a CronJob"
-                    .to_owned()
-            }
-            // What ends by itself would be started with growing pauses by the kubelet.
-            _ if blocked == Blocked::BetweenRuns || process.declines_exec() => {
-                format!(
-                    "begin the script with `trap 'kill $!; wait; exit' TERM`, and write `& wait $!` behind `{command}`"
-                )
-            }
-            Frame::Loop => format!("replace the loop with `exec {command}`: the kubelet restarts what ends"),
-            Frame::Branch => format!("let each branch end with `exec`, as in `exec {command}`"),
-            Frame::Daemon => format!("let `{program}` run in the foreground, by `exec` at the end of the script"),
-            Frame::Script if process.is_piped() => {
-                format!(
-                    "let bash run the script, and end it with `exec {command} > >(…)`, the rest of the pipeline in the brackets"
-                )
-            }
-            // What it is told in front, as in `PORT=80 node server.js`, stays there.
-            Frame::Script if blocked != Blocked::WithDash && process.is_last() => {
-                format!("write `exec` in front of `{command}`")
-            }
-            Frame::Script if process.starter.is_some_and(|starter| starter.in_background) => {
-                "let a `trap` pass SIGTERM on to what runs in the background, and `wait` until it has ended,".to_owned()
-            }
-            Frame::Script if blocked == Blocked::WithDash => format!("put `exec` in front of `{command}`"),
-            Frame::Script => format!("end the script with `exec {command}`"),
-        };
+        let advice = advice(&process, blocked);
         // A server goes on serving until it is killed, and the last new request came long before.
         let serves_on = blocked == Blocked::Always && process.entry.init.is_none() && cluster.is_exposed(container);
         let is_mild = serves_on || blocked == Blocked::BetweenRuns;
@@ -117,5 +87,45 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         let is_cut = blocked == Blocked::InPassing || process.entry.init.is_some();
         finding.timeline = cluster.timeline(container).filter(|_| !is_cut);
         out.push(finding);
+    }
+}
+
+/// How the program gets the signal, and the script still does all that it did.
+fn advice(process: &Process<'_>, blocked: Blocked) -> String {
+    let (entry, command) = (process.entry, process.short_call());
+    let pass_on = |to: &str| {
+        format!("begin the script with `trap 'kill $!; wait; exit' TERM`, and write `& wait $!` behind {to}")
+    };
+    // What ends by itself would be started with growing pauses by the kubelet.
+    let has_to_stay = blocked == Blocked::BetweenRuns || process.declines_exec() || process.does_chores();
+    match entry.frame {
+        _ if blocked == Blocked::InPassing => {
+            format!("let the `trap` wait as well: `{}; wait`", entry.in_passing.as_deref().unwrap_or_default())
+        }
+        _ if blocked == Blocked::BetweenChores => {
+            "begin the script with `trap exit TERM` and write `& wait` behind its `sleep`, or make it a CronJob"
+                .to_owned()
+        }
+        _ if has_to_stay => pass_on(&format!("`{command}`")),
+        Frame::Loop => format!("replace the loop with `exec {command}`: the kubelet restarts what ends"),
+        Frame::Branch => format!("let each branch end with `exec`, as in `exec {command}`"),
+        Frame::Daemon => {
+            let program = entry.command.first().map_or("", String::as_str);
+            format!("let `{program}` run in the foreground, by `exec` at the end of the script")
+        }
+        Frame::Script if process.is_client() => {
+            "let a `trap` pass SIGTERM on to the program that does the work, and `wait` for that".to_owned()
+        }
+        Frame::Script if process.is_in_background() && (process.starter.is_some() || process.has_work_behind()) => {
+            "let a `trap` pass SIGTERM on to what runs in the background, and `wait` for its end".to_owned()
+        }
+        Frame::Script if process.is_piped() => format!(
+            "let bash run the script, and write `exec {command} > >(…)`, the rest of the pipeline in the brackets; keep variables in front of that, and `2>&1` behind"
+        ),
+        Frame::Script if blocked == Blocked::WithDash => format!("put `exec` in front of `{command}`"),
+        // What it is told in front, as in `PORT=80 node server.js`, stays there.
+        Frame::Script if process.is_last() => format!("write `exec` in front of `{command}`"),
+        Frame::Script if process.has_work_behind() => pass_on(&format!("`{command}`")),
+        Frame::Script => format!("end the script with `exec {command}`"),
     }
 }

@@ -698,7 +698,7 @@ fn a_patch_for_several_is_changed_as_far_as_all_of_them_want_it() {
             run(&project(&files), &[&["--select", "prestop-exceeds-grace-period", "--diff"], more].concat()).1
         };
         let made = [diff(&[]), diff(&["--unsafe-fixes"])].map(|diff| diff.contains("+++ b/patch.yaml"));
-        assert_eq!(made, [is_safe, true], "{other}");
+        assert_eq!(made, [is_safe, !other.contains("kind: Job")], "{other}");
     }
     let one = "{apiVersion: apps/v1, kind: Deployment, metadata: {name: any}, spec: {replicas: 1}}\n";
     let beat = alike.replace("lifecycle: {preStop: {sleep: {seconds: 20}}}", "command: [celery, beat]");
@@ -897,4 +897,18 @@ fn an_overlay_that_deletes_a_workload_has_nothing_against_its_fix() {
     ]);
     let (_, diff, _) = run(&folder, &["--diff", "--unsafe-fixes"]);
     assert!(diff.contains("preStop:") && !diff.contains("PodDisruptionBudget"), "{diff}");
+}
+
+#[test]
+fn no_budget_is_added_that_argo_may_not_apply() {
+    let web = deployment("          image: registry.tide.net/tide:1");
+    for (group, is_added) in [("apps", false), ("*", true)] {
+        let allowed = format!(
+            "apiVersion: argoproj.io/v1alpha1\nkind: AppProject\nmetadata: {{name: tide}}\n\
+             spec: {{namespaceResourceWhitelist: [{{group: '{group}', kind: '*'}}]}}\n"
+        );
+        let folder = project(&[("web.yaml", &web), ("service.yaml", SERVICE), ("argo/project.yaml", &allowed)]);
+        let (_, diff, said) = run(&folder, &["--diff", "--unsafe-fixes", "--select", "missing-pdb"]);
+        assert_eq!((diff.contains("PodDisruptionBudget"), said.contains("has to allow")), (is_added, !is_added));
+    }
 }

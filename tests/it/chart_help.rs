@@ -2,7 +2,7 @@
 
 use tempfile::TempDir;
 
-use crate::charts::{BUDGET_OF_WEB, WEB, begin_chart, diff, print, release, report, severities};
+use crate::charts::{BUDGET_OF_WEB, WEB, begin_chart, diff, print, release, report, severities, web_with};
 
 /// Asserts that the help of a rule's first finding has some words.
 #[track_caller]
@@ -103,4 +103,48 @@ fn a_baseline_knows_a_finding_under_the_name_of_another_release() {
     assert_eq!(new(), 0);
     write("charts/web/templates/web.yaml", &format!("{web}---\n{WEB}"));
     assert!(new() > 0, "an entry is for one object");
+}
+
+#[test]
+fn a_default_of_the_template_undoes_an_empty_value() {
+    let Some((chart, write)) = begin_chart("") else { return };
+    write("values.yaml", "least: 3\n");
+    write("templates/web.yaml", WEB);
+    let amounts = "  minAvailable: {{ .Values.least | default 1 }}\n  maxUnavailable: {{ .Values.away }}\n";
+    write("templates/budget.yaml", &format!("{BUDGET_OF_WEB}{amounts}"));
+    advises(&chart, "pdb-blocks-eviction", "whose `default` for `minAvailable` replaces");
+}
+
+#[test]
+fn no_fix_meets_what_flux_changes_about_a_release() {
+    let values =
+        |of: &str| format!("apiVersion: v1\nkind: ConfigMap\nmetadata: {{name: all}}\ndata: {{values.yaml: '{of}'}}\n");
+    let order = "apiVersion: kustomize.toolkit.fluxcd.io/v1\nkind: Kustomization\nmetadata: {name: apps}\nspec:\n  path: ./base\n  \
+                 patches: [{target: {kind: HelmRelease}, patch: '[{op: add, path: /spec/values, value: {grace: 3}}]'}]\n";
+    let overlay = "resources: [../base]\npatches: [{path: more.yaml}]\n";
+    for files in [
+        vec![("order.yaml", order.to_owned())],
+        vec![("base/release.yaml", release("  values:\n    grace: ${GRACE}\n"))],
+        vec![("prod/more.yaml", values("grace: 3")), ("prod/kustomization.yaml", overlay.to_owned())],
+    ] {
+        let Some((project, write)) = begin_chart("charts/web") else { return };
+        write("charts/web/templates/web.yaml", &web_with(""));
+        write("base/kustomization.yaml", "resources: [release.yaml, all.yaml]\n");
+        write("base/release.yaml", &release("  valuesFrom: [{kind: ConfigMap, name: all}]\n"));
+        write("base/all.yaml", &values("colour: red"));
+        assert!(diff(project.path(), "missing-prestop-delay").contains("preStop"));
+        for (path, text) in &files {
+            write(path, text);
+        }
+        assert_eq!(diff(project.path(), "missing-prestop-delay"), "", "{files:?}");
+    }
+}
+
+#[test]
+fn the_image_that_a_new_chart_comes_with_stands_in_for_another() {
+    let Some((chart, write)) = begin_chart("") else { return };
+    for (image, found) in [("nginx:1.16.0", 0), ("nginx:1.16.1", 1)] {
+        write("templates/web.yaml", &WEB.replace("example/web:1", image));
+        assert_eq!(severities(&chart, "nginx-fast-shutdown").len(), found, "{image}");
+    }
 }

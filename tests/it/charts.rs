@@ -138,7 +138,11 @@ pub(crate) fn begin_chart(folder: &str) -> Option<(TempDir, impl Fn(&str, &str))
     let top = project.path().to_owned();
     std::fs::create_dir_all(top.join(folder).join("templates")).unwrap();
     std::fs::write(top.join(folder).join("Chart.yaml"), "apiVersion: v2\nname: web\nversion: 1.0.0\n").unwrap();
-    Some((project, move |path: &str, text: &str| std::fs::write(top.join(path), text).unwrap()))
+    Some((project, move |path: &str, text: &str| {
+let file = top.join(path);
+std::fs::create_dir_all(file.parent().unwrap()).unwrap();
+std::fs::write(file, text).unwrap();
+}))
 }
 
 #[test]
@@ -690,7 +694,7 @@ fn no_fix_writes_a_key_twice_into_a_template_of_several_objects() {
 const HOOK: &str = "{{- with .Values.lifecycle }}\nlifecycle: {{- toYaml . | nindent 10 }}\n{{- end }}";
 
 /// `WEB` with more lines in its container.
-fn web_with(lines: &str) -> String {
+pub(crate) fn web_with(lines: &str) -> String {
     let plain = "spec: {containers: [{name: web, image: example/web:1, ports: [{containerPort: 80}]}]}";
     let container =
         format!("\nimage: example/web:1\nports: [{{containerPort: 80}}]\n{lines}").replace('\n', "\n        ");

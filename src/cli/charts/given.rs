@@ -11,12 +11,12 @@ use serde_json::{Map, Value as Json};
 use super::layout::{Layout, is_release_name};
 use super::texts::Texts;
 use crate::cli::exit::Failure;
-use crate::cli::paths::{in_common, physical_file, shown, slashes};
+use crate::cli::paths::{in_common, name_of, physical_file, shown, slashes};
 use crate::cli::terminal;
 use crate::cluster::is_kustomization;
 use crate::compose::Open;
 use crate::compose::helm::{self, Inline, Kept, Release, Start, ValuesFile, Way};
-use crate::compose::kustomize::chart_path;
+use crate::compose::kustomize::{FILE_NAMES, chart_path};
 use crate::config::{ChartValues, Settings};
 use crate::lint::File;
 use crate::source::{Role, SourceId};
@@ -253,7 +253,9 @@ const OF_FLUX: &str = "HelmRelease";
 /// By the name of one of these, a file that patches it.
 fn patches<'f>(files: impl Iterator<Item = &'f File>, texts: &Texts) -> HashMap<String, &'f str> {
     let mut patches = HashMap::default();
-    for file in files.filter(|file| file.orders_charts() || is_kustomization(file.source().location())) {
+    for file in files.filter(|file| {
+        file.orders_charts() || file.decides_what_is_built() || is_kustomization(file.source().location())
+    }) {
         let text = texts.read(Path::new(file.source().location())).ok().filter(|text| text.contains(OF_FLUX));
         let names = text.iter().flat_map(|text| helm::patched_releases(text));
         patches.extend(names.map(|name| (name, file.source().path.as_str())));
@@ -290,7 +292,13 @@ fn config_maps(
             let kept = helm::kept(*id, path.to_str()?, text, &from.name, &from.key)?;
             Some((near(path), path, id, text, kept))
         });
-        match found.max_by_key(|(near, ..)| *near) {
+        let mut found: Vec<_> = found.collect();
+        found.sort_by_key(|(near, ..)| *near);
+        let nearest = found.pop();
+        if let Some((_, path, ..)) = found.iter().find(|(_, path, ..)| is_patch(path, texts)) {
+            release.amend(from.place, &format!("Flux, for its values in `{}`", name_of(path)));
+        }
+        match nearest {
             Some((_, path, _, _, Kept::File(way))) => {
                 let values = physical_file(&path.with_file_name(&way.path));
                 match (texts.read(&values), written.is_empty()) {
@@ -312,6 +320,18 @@ fn config_maps(
         }
     }
     (inline, written)
+}
+
+/// Whether the kustomization beside a file has it among its patches.
+fn is_patch(file: &Path, texts: &Texts) -> bool {
+    let has_it = |recipe: &str| {
+        let mut patches = recipe
+            .lines()
+            .skip_while(|line| !line.starts_with("patches"))
+            .take_while(|line| !line.starts_with("resources"));
+        patches.any(|line| line.contains(&name_of(file)))
+    };
+    FILE_NAMES.iter().any(|name| texts.read(&file.with_file_name(name)).is_ok_and(|recipe| has_it(&recipe)))
 }
 
 /// The chart that a release means, and the folder from which it counts paths.

@@ -5,9 +5,9 @@ use std::path::{Path, PathBuf};
 use ignore::{DirEntry, WalkBuilder, WalkState};
 
 use super::{is_named_like_a_manifest, name};
+use crate::cli::beside::is_for_images;
 use crate::cli::paths::OF_TEMPLATES;
 use crate::cli::versions::may_make_cluster;
-use crate::cli::beside::is_for_images;
 
 /// Two threads halve the time of a large project; more of them wait for one another.
 const WALKERS: usize = 2;
@@ -73,10 +73,7 @@ fn see_entry(entry: DirEntry, counts: &dyn Fn(&Path) -> bool, see: &mut impl FnM
         see(Seen::Folder(entry.path()));
     } else if !is_named_like_a_manifest(entry.path()) {
         let name = name(entry.path());
-        if kind.is_file()
-            && (is_for_images(name) || may_make_cluster(name))
-            && counts(entry.path())
-        {
+        if kind.is_file() && (is_for_images(name) || may_make_cluster(name)) && counts(entry.path()) {
             see(Seen::Beside(entry.into_path()));
         } else if kind.is_file() && is_named_like_a_template(name) && counts(entry.path()) {
             see(Seen::Template(entry.into_path()));

@@ -81,18 +81,19 @@ impl<'s> Unseen<'s> {
             let Some(Change { file, effect }) = found else { continue };
             let finding = &mut diagnostic.finding;
             (finding.fix, finding.repair) = (None, None);
-            let more = if let Effect::Cluster(version) = effect {
-                let why =
-                    format!("`{file}` names Kubernetes {version}; give `--kubernetes-version` for a hook that fits");
-                finding.by_hand = Some("the cluster may be too old for it");
-                self.in_the_way.insert(why.clone());
-                why
-            } else {
-                finding.by_hand = Some("another program may set the same fields");
-                self.in_the_way.insert(format!("`{file}` may set the same fields"));
-                format!("see what `{file}` makes of it")
+            let (by_hand, why) = match effect {
+                Effect::Cluster(version) => (
+                    "the cluster may be too old for it",
+                    format!("`{file}` names Kubernetes {version}; give `--kubernetes-version` for a hook that fits"),
+                ),
+                Effect::NoBudgets => {
+                    ("Argo CD may refuse it", format!("`{file}` has to allow PodDisruptionBudgets first"))
+                }
+                _ => ("another program may set the same fields", format!("`{file}` may set the same fields")),
             };
-            finding.help = finding.help.take().map(|help| format!("{help}; {more}"));
+            finding.by_hand = Some(by_hand);
+            finding.help = finding.help.take().map(|help| format!("{help}; {why}"));
+            self.in_the_way.insert(why);
         }
     }
 }

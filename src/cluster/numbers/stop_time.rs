@@ -66,7 +66,18 @@ impl Cluster<'_> {
             let from_hook = program.hook.is_some();
             waits.then_some(StopTime { program: &program.name, time, place, elsewhere, from_hook, serves_on: false })
         });
-        finishes.or_else(|| {
+        let drains = || {
+            let ((time, place), program) = (self.drain_behind_hook(container)?, "Istio's proxy");
+            (time < LONGEST).then_some(StopTime {
+                program,
+                time,
+                place,
+                elsewhere: false,
+                from_hook: false,
+                serves_on: false,
+            })
+        };
+        finishes.or_else(drains).or_else(|| {
             // A proxy that waits for the others of its pod is killed together with them.
             let (time, place) = own_delays(container).max_by_key(|(time, _)| *time)?;
             let counts = !time.is_zero() && time < LONGEST && !is_sidecar(container.container);

@@ -204,9 +204,20 @@ impl Cluster<'_> {
     /// How far apart pods of a workload have to be from one another, old ones from new ones included, and the term that
     /// says so.
     pub fn keeps_apart<'c>(&'c self, workload: WorkloadRef<'c>) -> Option<(Topology, &'c Term)> {
+        self.widest_against_itself(workload, &self.template_of(workload)?.spec.affinity.anti_required)
+    }
+
+    /// Whether a new pod of a workload goes to another node than the old one, if there is any.
+    pub fn avoids_itself(&self, workload: WorkloadRef<'_>) -> bool {
+        let preferred =
+            || self.widest_against_itself(workload, &self.template_of(workload)?.spec.affinity.anti_preferred);
+        self.keeps_apart(workload).or_else(preferred).is_some()
+    }
+
+    fn widest_against_itself<'t>(&self, workload: WorkloadRef<'_>, terms: &'t [Term]) -> Option<(Topology, &'t Term)> {
         let template = self.template_of(workload)?;
         let revision = self.revision_key(workload);
-        let terms = template.spec.affinity.anti_required.iter().filter(|term| {
+        let terms = terms.iter().filter(|term| {
             let by_revision = term.match_label_keys.iter().any(|key| Some(key.as_str()) == revision);
             // Keys that the pods do not have are ignored.
             let others_only =

@@ -22,17 +22,19 @@ const PORTS_OF_STORES: &[&str] = &["amqp", "memcached", "mongodb", "mqtt", "mysq
 
 /// What their programs are called, in whatever image.
 const SERVERS_OF_DATA: &[&str] =
-    &["mariadbd", "memcached", "mongod", "mysqld", "postgres", "redis-server", "valkey-server"];
+    &["beanstalkd", "mariadbd", "memcached", "mongod", "mysqld", "postgres", "redis-server", "valkey-server"];
 
 /// What programs are called that start work when it is due.
 const CLOCKS: &[&str] = &["scheduler", "cron", "crond", "singleton"];
 
 /// Programs of which one may run: a word of the command or the image's name, one of the words behind it, and why.
-/// Source: <https://docs.celeryq.dev/en/stable/userguide/periodic-tasks.html>, <https://thanos.io/tip/components/compact.md/>
+/// Source: <https://docs.celeryq.dev/en/stable/userguide/periodic-tasks.html>, <https://thanos.io/tip/components/compact.md/>,
+/// flink `docs/content/docs/deployment/ha/overview.md`
 const SOLE: &[(&str, &[&str], &str)] = &[
     ("celery", &["beat", "--beat", "-B"], "each Celery beat sends all periodic tasks"),
     ("artisan", &["schedule:work", "schedule:run"], "each of Laravel's schedulers starts what is due"),
     ("thanos", &["compact"], "a bucket may have one compactor"),
+    ("flink", &["jobmanager", "standalone-job"], "without high availability each JobManager leads a cluster"),
     ("litestream", &["replicate"], "SQLite's file is for one pod"),
 ];
 
@@ -272,7 +274,11 @@ fn state_in(container: ContainerRef<'_>) -> Option<(Span, &'static str)> {
     if own.words().flatten().any(|word| word.starts_with("--certificates") && word.contains(".acme.")) {
         return Some((container.title(), "each Traefik asks for certificates by itself"));
     }
-    if own.image().is_some_and(|image| holds(&SELF_CONTAINED, Image::parse(image).name)) {
+    if own
+        .image()
+        .map(Image::parse)
+        .is_some_and(|it| [it.name, it.last(2)].iter().any(|name| holds(&SELF_CONTAINED, name)))
+    {
         return Some((container.title(), "unless it is set up for several, it keeps its state in its pod"));
     }
     if let Some(variable) = own.env.iter().find(|variable| names_data(&variable.name)) {

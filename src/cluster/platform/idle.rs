@@ -50,21 +50,23 @@ impl Cluster<'_> {
         let mut containers = self.containers(workload).peekable();
         containers.peek().is_some() && containers.all(|container| container.only_waits())
     }
+
+    /// Whether the image of a web server stands in for one that a pipeline names: `helm create` has left it, or `command`
+    /// starts neither such a server nor a script that may.
+    pub fn has_stand_in_image(&self, container: ContainerRef<'_>) -> bool {
+        const STARTERS: &[&str] = &["/", "apache", "haproxy", "httpd", "nginx", "openresty", ".sh", "$"];
+        let is_other = |word: &str| {
+            word.ends_with("/sh") || word.ends_with("/bash") || !STARTERS.iter().any(|starter| word.contains(starter))
+        };
+        container.image() == Some("nginx:1.16.0") && self.is_of_chart(container.workload.object)
+            || container.command.is_some() && container.words().all(|word| word.is_some_and(is_other))
+    }
 }
 
 impl ContainerRef<'_> {
     /// Whether it only waits, by its command or its image.
     pub fn only_waits(&self) -> bool {
         waits(self.container)
-    }
-
-    /// Whether `command` starts neither a web server nor a script that may: its image stands in for one that a pipeline names.
-    pub fn starts_no_web_server(&self) -> bool {
-        const STARTERS: &[&str] = &["/", "apache", "haproxy", "httpd", "nginx", "openresty", ".sh", "$"];
-        let is_other = |word: &str| {
-            word.ends_with("/sh") || word.ends_with("/bash") || !STARTERS.iter().any(|starter| word.contains(starter))
-        };
-        self.command.is_some() && self.container.words().all(|word| word.is_some_and(is_other))
     }
 }
 

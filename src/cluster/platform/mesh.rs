@@ -114,6 +114,14 @@ impl Cluster<'_> {
         Some((told.value.known()?.parse().ok()?, told.place()))
     }
 
+    /// For how long Istio's proxy drains behind a hook of its own, where its pods say so.
+    pub(in crate::cluster) fn drain_behind_hook(&self, container: ContainerRef<'_>) -> Option<(Duration, Span)> {
+        let workload =
+            Some(container.workload).filter(|_| container.name() == "istio-proxy" && self.has_hook(container))?;
+        let drain = self.istio(self.template_of(workload)?, workload)?;
+        Some((drain.serves, drain.written?))
+    }
+
     /// A repair that makes a container wait, and with it Dapr's sidecar. What other proxies do depends on their version.
     pub(in crate::cluster) fn with_proxy(&self, repair: Repair, workload: WorkloadRef<'_>, delay: i64) -> Repair {
         let time = Duration::from_secs(delay.unsigned_abs());
@@ -164,7 +172,7 @@ impl Cluster<'_> {
         if refused || asked(annotations, "sidecar.istio.io/nativeSidecar", "true") {
             return None;
         }
-        let is_regular = asked(annotations, "sidecar.istio.io/nativeSidecar", "false");
+        let is_regular = asked(annotations, "sidecar.istio.io/nativeSidecar", "false") || has_old_istio(template);
         let is_gateway = self.containers(workload).any(|container| container.name() == "istio-proxy");
         let may_be_native = self.kubernetes() >= ISTIO_NATIVE && !is_regular;
         let until = (may_be_native && !is_gateway).then_some("1.27");
@@ -186,6 +194,7 @@ impl Cluster<'_> {
         let asks = [annotations, &template.labels].into_iter().find_map(|labels| {
             labels.get(inject).filter(|label| label.value.known().is_some_and(|value| value == "true"))
         });
+        let asks = asks.or_else(|| template.labels.get("istio.io/rev").filter(|_| !is_gateway));
         let unread = unread(workload, ISTIO_CONFIG, &["terminationDrainDuration", "EXIT_ON_ZERO_ACTIVE_CONNECTIONS"]);
         let place = unread.or_else(|| asks.filter(|_| !may_be_native)?.value.place())?;
         Some(ProxyDrain {
@@ -246,6 +255,13 @@ impl ProxyDrain {
     fn by_default(mesh: Mesh, serves: Duration, place: Span, misplaced: bool) -> Self {
         Self { mesh, serves, written: None, place, misplaced, until: None, is_regular: false }
     }
+}
+
+/// Whether pods ask for an Istio before 1.27, by the image of their proxy or by a revision such as `1-24-2`.
+fn has_old_istio(template: &PodTemplate) -> bool {
+    let tag = template.annotations.value("sidecar.istio.io/proxyImage").and_then(|image| image.rsplit(':').next());
+    let mut parts = tag.or_else(|| template.labels.value("istio.io/rev")).unwrap_or("").split(['.', '-']);
+    parts.next() == Some("1") && parts.next().and_then(|minor| minor.parse::<u32>().ok()).is_some_and(|it| it < 27)
 }
 
 /// Where a workload has an annotation with one of some words that only its pods are asked for.

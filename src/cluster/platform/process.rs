@@ -93,7 +93,7 @@ impl Process<'_> {
     }
 
     /// Whether its script does some chore again and again, and sleeps in between.
-    fn does_chores(&self) -> bool {
+    pub fn does_chores(&self) -> bool {
         let starts_anew = self.script_words().any(|word| word == "until");
         self.entry.frame == Frame::Loop && !starts_anew && self.script_words().any(is_sleep)
     }

@@ -6,6 +6,7 @@ use foldhash::HashMap;
 
 use super::matches::{Fit, Matches, Pods};
 use super::scope::{Agreement, Asker, Distance};
+use super::select::is_written_alike;
 use super::{Candidate, Relations, at, best};
 use crate::join::{Join, by_parts};
 use crate::model::{Body, Object, Selector};
@@ -75,7 +76,10 @@ impl Relations {
         let enough = !beside.is_empty() && !everything && matched.is_certain;
         let near = if enough { beside.iter().collect() } else { matched.near(self.scope.folder(object)) };
         let near = near.into_iter().filter_map(candidate);
-        let near: Vec<Candidate> = near.filter(|candidate| candidate.distance <= Distance::Near).collect();
+        let mut near: Vec<Candidate> = near.filter(|candidate| candidate.distance <= Distance::Near).collect();
+        if of_service && !matched.is_certain {
+            fill_in_alike(&mut near, selector, objects);
+        }
         // A placeholder in another corner of the project says nothing about this workload.
         let mut possible: Vec<u32> = near.iter().map(|candidate| candidate.id).collect();
         if is_new {
@@ -111,6 +115,20 @@ impl Relations {
         let answer = Arc::new(Answer { targets, possible, is_certain });
         known.insert(question, Arc::clone(&answer));
         Chosen { id, of_service, answer, is_new: true }
+    }
+}
+
+/// Takes the only workload in the file or else the folder of a Service that has the same placeholders for its own: one
+/// program fills in both. Several may each be filled in with other values.
+fn fill_in_alike(near: &mut [Candidate], selector: &Selector, objects: &[&Object]) {
+    let is_alike = |candidate: &&mut Candidate| match at(objects, candidate.id).map(|object| &object.body) {
+        Some(Body::Workload(it)) => it.template.as_ref().is_some_and(|pods| is_written_alike(selector, &pods.labels)),
+        _ => false,
+    };
+    let nearest = near.iter().map(|it| it.distance).min().filter(|nearest| *nearest <= Distance::Folder);
+    let mut alike = near.iter_mut().filter(|it| Some(it.distance) == nearest).filter(is_alike);
+    if let (Some(only), None) = (alike.next(), alike.next()) {
+        only.certain = true;
     }
 }
 

@@ -27,22 +27,26 @@ pub enum Strangeness {
     NoPort,
     /// It has the port, but other work to do: it is a Job, or a worker.
     Job,
+    /// It has the port, but runs another program, for which there is another Service.
+    Program,
 }
 
 /// Among how many workloads behind a Service the server of a worker is looked for.
 const FEW: usize = 8;
 
 impl Cluster<'_> {
-    /// The first workload behind a Service that is a Job or another one's worker, or declares other ports than the one
-    /// that the Service sends traffic to, while another one has it.
+    /// The first workload behind a Service that is a Job, another one's worker or another application, or declares other
+    /// ports than the one that the Service sends traffic to, while another one has it.
     pub fn stranger_of<'c>(&'c self, service: Of<'c, Service>) -> Option<Stranger<'c>> {
         if !self.carries_traffic(service) || !self.selection_is_certain(service.id) {
             return None;
         }
         // The test of a chart is there for a moment, and only when somebody asks for it.
         let is_there = |it: &WorkloadRef<'_>| it.is_job() && !runs_at_the_end(*it) || it.is_long_running();
-        let workloads: Vec<WorkloadRef<'c>> = self.workloads_of_service(service).filter(is_there).collect();
-        let [_, _, ..] = workloads.as_slice() else { return None };
+        let mut workloads: Vec<WorkloadRef<'c>> = self.workloads_of_service(service).filter(is_there).collect();
+        // Of those that answer, the one that it is called after is meant.
+        workloads.sort_by_key(|workload| !is_called_after(service, *workload));
+        let &[first, _, ..] = workloads.as_slice() else { return None };
         service.body.traffic_ports().find_map(|port| {
             let target = port.target_port()?;
             let has = |workload: WorkloadRef<'c>| {
@@ -50,6 +54,11 @@ impl Cluster<'_> {
                 containers.any(|container| declares(container, port))
             };
             let answers = |workload: &&WorkloadRef<'c>| workload.is_long_running() && has(**workload);
+            let is_rival =
+                |it: &&WorkloadRef<'c>| answers(it) && answers(&&first) && self.is_rival(**it, first, service);
+            if let Some(&workload) = workloads.iter().take(FEW).skip(1).find(is_rival) {
+                return Some(Stranger { workload, rightful: first, port, target, why: Strangeness::Program });
+            }
             let other = |workload: &&WorkloadRef<'c>| {
                 // What a probe asks is there, declared or not, and so is where a program is told to listen.
                 let is_probed = || self.containers(**workload).any(|it| probes(it, &target) || is_told(it, &target));
@@ -76,6 +85,27 @@ impl Cluster<'_> {
             let why = if has(*workload) { Strangeness::Job } else { Strangeness::NoPort };
             Some(Stranger { workload: *workload, rightful: *rightful, port, target, why })
         })
+    }
+
+    /// Whether a workload behind the Service of another one is an application of its own: it has another image, a Service
+    /// that is called after it, and no name as of another version.
+    fn is_rival(&self, workload: WorkloadRef<'_>, meant: WorkloadRef<'_>, service: Of<'_, Service>) -> bool {
+        const OF_VERSIONS: &[&str] =
+            &["arm", "beta", "blue", "canary", "green", "legacy", "new", "next", "old", "preview", "stable"];
+        let is_version = |word: &str| OF_VERSIONS.contains(&word) || word.contains(|it: char| it.is_ascii_digit());
+        let [own, theirs] = [workload, meant].map(|it| it.object.name());
+        let has_version = |one: &str, other: &str| one.split('-').any(|it| is_version(it) && !other.contains(it));
+        let program = |of: WorkloadRef<'_>| {
+            let first = self.containers(of).find(|it| !is_sidecar(it.container))?;
+            first.repository()?.rsplit('/').next().map(str::to_owned)
+        };
+        is_called_after(service, meant)
+            && !is_called_after(service, workload)
+            && !has_version(own, theirs)
+            && !has_version(theirs, own)
+            && program(workload).zip(program(meant)).is_some_and(|(own, theirs)| own != theirs)
+            && [workload, meant].iter().all(|it| self.replicas_of(*it).lowest != Some(0))
+            && self.services_of(workload).take(FEW).any(|other| is_called_after(other, workload))
     }
 
     /// Whether a stranger at one port of a Service is the one who answers at another.
@@ -164,6 +194,12 @@ impl Cluster<'_> {
         let mut ports = ports.flat_map(|container| &container.container.ports).peekable();
         ports.peek().is_some() && ports.all(is_known)
     }
+}
+
+/// Whether a Service has the name of a workload, but for what says of which kind each is.
+fn is_called_after(service: Of<'_, Service>, workload: WorkloadRef<'_>) -> bool {
+    let name = service.object.name().trim_end_matches("-service").trim_end_matches("-svc");
+    !name.is_empty() && name == workload.object.name().trim_end_matches("-deployment").trim_end_matches("-service")
 }
 
 /// Whether the variable `PORT` of a container names a port. A worker has the variables of its server, and does not listen.

@@ -239,10 +239,11 @@ pub(in crate::cluster) fn without_trial(name: &str) -> Option<&str> {
     (is_trial(last) && !rest.is_empty()).then_some(rest)
 }
 
-/// Whether the first or the last part of a name is that of an environment.
+/// Whether the first or the last part of a name is that of an environment, perhaps with a number: `qa2`.
 fn is_environment(name: &str) -> bool {
     let mut parts = name.split(['-', '_', '.']);
-    let is = |part: Option<&str>| part.is_some_and(|part| ENVIRONMENTS.contains(&part));
+    let is =
+        |part: Option<&str>| part.is_some_and(|part| ENVIRONMENTS.contains(&part.trim_end_matches(char::is_numeric)));
     is(parts.next()) && !PRODUCTS.iter().any(|product| name.starts_with(product))
         || is(parts.next_back()) && !PRODUCTS.iter().any(|product| name.ends_with(product))
 }

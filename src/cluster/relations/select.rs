@@ -2,7 +2,7 @@
 //! Source: apimachinery `pkg/labels/selector.go`, `Requirement.Matches`.
 
 use crate::cluster::platform::run_time::may_come_later;
-use crate::model::{Expression, Field, Labels, Operator, Selector};
+use crate::model::{Expression, Field, Label, Labels, Operator, Selector};
 
 /// Whether a selector matches labels.
 #[derive(Copy, Clone, Debug, PartialEq, Eq)]
@@ -44,6 +44,16 @@ pub(in crate::cluster) fn matches(selector: &Selector, labels: &Labels) -> Match
     // One that does not match settles it.
     let all = plain.chain(expressions).try_fold(start, |all, one| Some(all.and(one)).filter(|all| *all != Match::No));
     all.unwrap_or(Match::No)
+}
+
+/// Whether a selector matches labels if equal placeholders in both come to the same.
+pub(super) fn is_written_alike(selector: &Selector, labels: &Labels) -> bool {
+    let has = |wanted: &Label| {
+        labels
+            .get(&wanted.key)
+            .is_some_and(|it| it.value.known() == wanted.value.known() && it.placeholder == wanted.placeholder)
+    };
+    !selector.labels.incomplete && selector.expressions.is_empty() && selector.labels.entries.iter().all(has)
 }
 
 /// Whether labels meet one of `matchExpressions`.

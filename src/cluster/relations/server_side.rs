@@ -53,11 +53,19 @@ impl Cluster<'_> {
 
     /// Whether Argo CD is told to ignore a workload's number of replicas, and writes it all the same with each sync.
     pub fn ignores_in_vain(&self, workload: WorkloadRef<'_>) -> bool {
-        let is_vain = |sync: &ArgoSync| !sync.respects && ignores_replicas(sync, workload);
+        self.is_synced(workload, |sync| !sync.respects && ignores_replicas(sync, workload))
+    }
+
+    /// Whether each sync of Argo CD replaces a workload as a whole, so that a field which is not written gets its default.
+    pub fn is_replaced_by_syncs(&self, workload: WorkloadRef<'_>) -> bool {
+        self.is_synced(workload, |sync| sync.replaces)
+    }
+
+    fn is_synced(&self, workload: WorkloadRef<'_>, so: impl Fn(&ArgoSync) -> bool) -> bool {
         match self.own_syncs.get(&workload.id) {
-            Some(own) => own.iter().any(is_vain),
+            Some(own) => own.iter().any(so),
             // Any of them may be the one.
-            None => !self.owner.syncs.is_empty() && self.owner.syncs.iter().all(is_vain),
+            None => !self.owner.syncs.is_empty() && self.owner.syncs.iter().all(so),
         }
     }
 }

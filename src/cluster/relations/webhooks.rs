@@ -150,7 +150,7 @@ impl Cluster<'_> {
         );
         let place = from.span;
         let value = Field::Set(Spanned { value: name.to_owned(), span: place, key: place });
-        labels.entries.push(Label { key: NAMESPACE_NAME.to_owned(), value, key_span: place });
+        labels.entries.push(Label { key: NAMESPACE_NAME.to_owned(), value, key_span: place, placeholder: None });
         labels
     }
 

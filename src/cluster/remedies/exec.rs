@@ -65,14 +65,41 @@ impl Process<'_> {
         self.starter.map_or_else(|| self.rest().is_some_and(is_all), |starter| starter.is_last)
     }
 
-    /// What follows the name of the program in its script.
+    /// Whether its script has more to do beside or after it, which `exec` would leave undone: `serve & pull; wait`.
+    pub fn has_work_behind(&self) -> bool {
+        const IDLE: &[&str] = &[":", "cat", "echo", "exit", "sleep", "tail", "true", "wait"];
+        let rest = self.rest().unwrap_or_default().replace(">&", "").replace("&>", "").replace("||", ";");
+        let mut programs = rest.split([';', '&', '\n']).skip(1).filter_map(|it| it.split_whitespace().next());
+        programs.any(|it| !IDLE.contains(&it) && !it.contains(['=', '#']))
+    }
+
+    /// Whether its script leaves it in the background.
+    pub fn is_in_background(&self) -> bool {
+        let is_left = |rest: String| {
+            let rest = rest.replace(">&", "").replace("&>", "").replace("&&", ";");
+            rest.split([';', '\n']).next().is_some_and(|call| call.contains('&'))
+        };
+        self.starter.map_or_else(|| self.rest().is_some_and(is_left), |starter| starter.in_background)
+    }
+
+    /// Whether it only speaks to a server, so that an earlier command of its script does the work.
+    pub fn is_client(&self) -> bool {
+        const CLIENTS: &[&str] = &["curl", "mongosh", "mysql", "psql", "redis-cli", "sqlcmd", "wget"];
+        self.entry.command.first().and_then(|it| it.rsplit('/').next()).is_some_and(|it| CLIENTS.contains(&it))
+    }
+
+    /// What follows it in its script, where the same program may have other work, too.
     fn rest(&self) -> Option<String> {
-        let program = self.entry.command.first()?;
+        let command = &self.entry.command;
+        self.behind(&command.join(" ")).or_else(|| self.behind(command.first()?))
+    }
+
+    fn behind(&self, program: &str) -> Option<String> {
         let behind = |script: &str| {
             let is_word = |at: &usize| {
                 script.get(..*at).is_some_and(|it| it.is_empty() || it.ends_with([' ', '\t', '\n', ';', '&']))
             };
-            let at = script.rmatch_indices(program.as_str()).map(|(at, _)| at).find(is_word)?;
+            let at = script.rmatch_indices(program).map(|(at, _)| at).find(is_word)?;
             Some(script.get(at + program.len()..)?.replace("\\\n", " "))
         };
         self.scripts().filter_map(behind).last()

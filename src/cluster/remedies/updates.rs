@@ -148,7 +148,7 @@ impl Cluster<'_> {
                 "run one pod that stops before the next one starts, since {why}; only if its pods can share their files, {shared}"
             )
         } else if workload.is_stateful() {
-            format!("{shared}, or to one per pod by `volumeClaimTemplates`")
+            format!("{shared}, or to one per pod by `volumeClaimTemplates`, for which it has to be created anew")
         } else if self.other_users(workload).next().is_some() {
             format!("{shared}, as others mount the old one, too")
         } else {

@@ -59,7 +59,7 @@ pub fn is_example(values: &str) -> bool {
 pub const FOLDERS_OF_VALUES: &[&str] = &["values", "env", "envs", "environments"];
 
 /// The names of Flux's releases whose values a file patches in a way that may matter: by a release without a chart, or in a
-/// kustomization. An empty one stands for all.
+/// kustomization, its own or Flux's. An empty one stands for all.
 pub fn patched_releases(text: &str) -> Vec<String> {
     let mut names = Vec::new();
     for range in yaml::documents(text) {
@@ -73,7 +73,8 @@ pub fn patched_releases(text: &str) -> Vec<String> {
         {
             names.extend(at(root, &["metadata"]).and_then(|metadata| str_of(metadata, "name")).map(str::to_owned));
         }
-        for item in at(root, &["patches"]).into_iter().flat_map(Node::items) {
+        let patches = at(root, &["patches"]).or_else(|| at(root, &["spec", "patches"]));
+        for item in patches.into_iter().flat_map(Node::items) {
             let patch = str_of(item, "patch").unwrap_or("");
             match at(item, &["target"]) {
                 Some(target)
@@ -91,6 +92,12 @@ pub fn patched_releases(text: &str) -> Vec<String> {
 
 fn is_release(node: Node<'_>) -> bool {
     str_of(node, "kind") == Some("HelmRelease")
+}
+
+/// The first line of some values in which Flux has yet to fill in something that may change what rules look at.
+pub(super) fn substituted(values: &str) -> Option<&str> {
+    let is_open = |line: &&str| line.split_once("${").is_some_and(|(key, _)| tells(key) && !key.contains('#'));
+    values.lines().find(is_open).map(str::trim)
 }
 
 /// Whether something that is written may change what rules look at.

@@ -33,14 +33,30 @@ pub(super) fn offers(chart: &Chart<'_>, templates: &Templates<'_>) -> Vec<Offer>
         let most = own().find(|amount| amount.adds == "maxUnavailable")?;
         own().all(|amount| amount.condition != switch && key(amount).1.is_none()).then(|| key(most).0)
     };
+    // Nor does one that wants as many pods as there are. Whoever misses a budget has two or more.
+    let high_minimum = |below: &[String], switch: &[At]| {
+        let beside = [switch.split_last()?.1, &[At::Key("minAvailable".to_owned())]].concat();
+        let (name, place) = keys::find_whole(below, &beside, &files);
+        let place = place?;
+        let texts = chart.values.iter().filter(|file| file.source == place.source);
+        let (_, value) = texts
+            .filter_map(|file| file.text.get(place.start as usize..place.end as usize))
+            .find_map(|it| it.split_once(": "))?;
+        let value = value.trim_matches(['"', '\'']);
+        let harmless = if value.ends_with('%') { 50 } else { 1 };
+        (value.trim_end_matches('%').parse::<u32>().ok()? > harmless)
+            .then(|| format!(", if `{name}: {value}` leaves a pod to spare"))
+    };
     let offer = |Conditional { adds, template, at, condition, path }: Conditional<'_>| {
         let file = chart.templates.get(template)?;
         let (name, set) = keys::find_whole(&file.below, &path, &files);
         let place = set.or_else(|| action_place(chart, templates, template, condition))?;
         let how = if set.is_some() { "adds it" } else { "in the values adds it" };
-        let amount =
-            (adds == "PodDisruptionBudget").then(|| amount_to_give(template, &file.below, condition)).flatten();
-        let with = amount.map_or_else(String::new, |amount| format!(", together with `{amount}: 1`"));
+        let amount = || {
+            let missing = amount_to_give(template, &file.below, condition);
+            missing.map(|amount| format!(", together with `{amount}: 1`")).or_else(|| high_minimum(&file.below, &path))
+        };
+        let with = (adds == "PodDisruptionBudget").then(amount).flatten().unwrap_or_default();
         Some(Offer {
             adds: adds.to_owned(),
             template: Span::new(file.source?, to_u32(at), to_u32(at)),
@@ -144,6 +160,15 @@ mod tests {
             [("PodDisruptionBudget", "`pdb.enabled` adds it"), ("lifecycle", "`hooks` in the values adds it")]
         );
         assert_eq!((offers[0].place.source, offers[1].place.source), (SourceId(1), SourceId(0)));
+    }
+
+    #[test]
+    fn a_budget_may_want_all_pods() {
+        let text = "{{ if .Values.pdb.made }}\nkind: PodDisruptionBudget\n{{ end }}";
+        for (least, warns) in [("2", true), ("'75%'", true), ("1", false), ("50%", false), ("null", false)] {
+            let offers = offered(text, &format!("pdb: {{made: false, minAvailable: {least}}}\n"));
+            assert_eq!(offers[0].message.ends_with("leaves a pod to spare"), warns, "{least}");
+        }
     }
 
     #[test]

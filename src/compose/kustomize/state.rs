@@ -232,6 +232,8 @@ fn twice(object: &Object<'_>, first: &First<'_>) -> Problem {
     } else if object.kind() == "Namespace" {
         // `namespace:` calls them alike, whatever they are called.
         "remove one of them, or `namespace:` where it gives them one name"
+    } else if object.kind() == "PodDisruptionBudget" {
+        "keep the right one, or move one to `patches`; rename one only if it is for other pods: two budgets over one pod allow no eviction"
     } else if first.is_of_base {
         "move it to `patches` if it is to change the other one, or rename it if it is for something else: they differ"
     } else {

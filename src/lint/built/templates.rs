@@ -44,7 +44,12 @@ impl Carrier<'_> {
                 "{help} (the template is in a packed chart: by a key of its values, or by a post-renderer)"
             );
         }
-        help
+        match undone_by_default(&help, template) {
+            Some(key) => {
+                format!("{help}; that takes a change of the template, whose `default` for `{key}` replaces 0 and null")
+            }
+            None => help,
+        }
     }
 
     /// Help that sets the field at a place, with the key that the values have for it: `replicaCount: 2`.
@@ -122,6 +127,16 @@ impl Carrier<'_> {
         let offer = self.world.rendering.offers.iter().filter(fits).min_by_key(distance)?;
         Some(Label { span: offer.place, message: offer.message.clone() })
     }
+}
+
+/// The field for which some help has a value that is empty to Helm, and a template another one in its place.
+fn undone_by_default(help: &str, template: &str) -> Option<&'static str> {
+    const EMPTY: &[(&str, &str)] = &[("maxSurge", "0"), ("maxUnavailable", "0"), ("minAvailable", "null")];
+    let has_default = |key: &str| {
+        let lines = template.lines().filter(|line| line.trim_start().starts_with(key));
+        lines.filter_map(|line| line.split_once("default ")).any(|(_, it)| !it.trim_start_matches('"').starts_with('0'))
+    };
+    EMPTY.iter().find(|(key, empty)| help.contains(&format!("{key}: {empty}")) && has_default(key)).map(|(key, _)| *key)
 }
 
 /// Rules whose help has a name or a label of another object.

@@ -54,6 +54,9 @@ fn sum_up_missing(problems: &mut Vec<Problem>) {
         let others = std::mem::take(count).saturating_sub(1);
         let what = if problem.message.ends_with(NO_KUSTOMIZATION) { "have none, either" } else { "are missing, too" };
         problem.message.push_str(&format!(", and {others} others that are named here {what}"));
+        if let Some(help) = problem.help.as_mut().filter(|help| help.contains("remove")) {
+            help.push_str("; so many have rather moved, and a sync that prunes deletes what is no longer named");
+        }
         others > 0
     });
 }

@@ -262,7 +262,7 @@ impl Applier {
 
     /// All of them; none where all apply in the usual way, so that nobody has to ask about each workload.
     pub(in crate::lint) fn unless_usual(all: &[Self]) -> &[Self] {
-        let is_special = |sync: &ArgoSync| sync.is_on_server || !sync.ignores.is_empty();
+        let is_special = |sync: &ArgoSync| sync.is_on_server || sync.replaces || !sync.ignores.is_empty();
         if all.iter().filter_map(|applier| applier.sync.as_ref()).any(is_special) { all } else { &[] }
     }
 

@@ -70,6 +70,7 @@ pub(super) fn argo(object: &Fields<'_, '_>) -> Delivery {
             is_on_server: asks("ServerSideApply=true") && !asks("Replace=true"),
             ignores,
             respects,
+            replaces: asks("Replace=true"),
         }),
         folders,
         ..Delivery::default()

@@ -125,7 +125,12 @@ fn with_passing_labels(mut template: PodTemplate, spec: &Fields<'_, '_>) -> PodT
     for label in parts.filter_map(|it| it.value.get("labels")).flat_map(|it| it.value.entries()) {
         if template.labels.get(label.key).is_none() {
             let value = Field::Unknown(At::entry(&label).place());
-            template.labels.entries.push(Label { key: label.key.to_owned(), value, key_span: label.key_span });
+            template.labels.entries.push(Label {
+                key: label.key.to_owned(),
+                value,
+                key_span: label.key_span,
+                placeholder: None,
+            });
         }
     }
     template

@@ -24,6 +24,8 @@ pub(super) enum Effect {
     Patch(BTreeSet<String>),
     /// It makes budgets in the cluster.
     Budgets,
+    /// It keeps Argo CD from applying budgets, and all that comes with one.
+    NoBudgets,
     /// It may give a hook to a chart, if these words have its name.
     Hook(BTreeSet<String>),
     /// It says how many pods the chart in a folder of this name has.
@@ -48,7 +50,7 @@ impl Effect {
             Self::Patch(words) => {
                 diagnostic.object.as_ref().is_some_and(|it| words.contains(&it.kind) && words.contains(&it.name))
             }
-            Self::Budgets => diagnostic.rule.id == "missing-pdb",
+            Self::Budgets | Self::NoBudgets => diagnostic.rule.id == "missing-pdb",
         }
     }
 }
@@ -113,6 +115,9 @@ pub(super) fn effects(file: &Path, text: &str, is_rendered: bool) -> Vec<Effect>
     if has("kyverno.io/") && has("generate:") && has("kind: PodDisruptionBudget") {
         return vec![Effect::Budgets];
     }
+    if has("kind: AppProject") && forbids_budgets(text) {
+        return vec![Effect::NoBudgets];
+    }
     let mut effects = if has("kind: Application\n") && has("helm:") { by_application(file, text) } else { Vec::new() };
     if !is_rendered && has("--set") {
         effects.extend(commands(text).filter_map(|command| by_command(&command)));
@@ -131,6 +136,19 @@ pub(super) fn effects(file: &Path, text: &str, is_rendered: bool) -> Vec<Effect>
     let by_keys = charts_in(text).filter(|_| !is_of_tasks(&name) || name.starts_with("skaffold"));
     let named = by_fleet.into_iter().chain(by_keys).map(Effect::Values);
     named.chain(effects).collect()
+}
+
+/// Whether the kinds that a project of Argo CD allows have workloads and no budgets among them.
+/// Source: argo-cd `docs/operator-manual/project.yaml`.
+fn forbids_budgets(project: &str) -> bool {
+    let project: serde_yaml::Value = serde_yaml::from_str(project).unwrap_or_default();
+    let allowed = project.get("spec").and_then(|spec| spec.get("namespaceResourceWhitelist")?.as_sequence());
+    let allows = |group: &str, kind: &str| {
+        let fits =
+            |item: &serde_yaml::Value, key, wanted: &str| item.get(key).is_some_and(|it| it == wanted || it == "*");
+        allowed.into_iter().flatten().any(|item| fits(item, "group", group) && fits(item, "kind", kind))
+    };
+    allows("apps", "Deployment") && !allows("policy", "PodDisruptionBudget")
 }
 
 fn has_unbuilt_patches(name: &str, text: &str) -> bool {

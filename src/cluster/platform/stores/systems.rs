@@ -187,5 +187,4 @@ mod tests {
         assert_eq!(SYSTEMS.len(), text.lines().filter(|line| line.starts_with("- ")).count());
         assert!(SYSTEMS.iter().all(|system| system.source.starts_with("https://")));
     }
-
 }
