@@ -50,6 +50,7 @@ pub(super) fn repositories(mut files: Vec<PathBuf>) -> Repositories {
     };
     let (played_in, stoppers_in) = (once_a_folder(called::played_in), once_a_folder(called::stoppers_in));
     let commands_in = once_a_folder(called::commands_in);
+    let one_node_in = once_a_folder(called::one_node_in);
     let applied_in = Arc::new(once_a_folder(called::applied_in));
     let applied_too = Arc::clone(&applied_in);
     let repositories = repositories
@@ -57,6 +58,7 @@ pub(super) fn repositories(mut files: Vec<PathBuf>) -> Repositories {
         .with_stoppers(move |manifest, workload| called::stopper_of(Path::new(manifest), workload, &stoppers_in))
         .with_commands(move |manifest| called::commands_above(Path::new(manifest), &commands_in))
         .with_appliers(move |manifest| called::is_applied(Path::new(manifest), &*applied_in))
+        .with_tellers_of_one_node(move |manifest| one_node_in(&context_of(Path::new(manifest).parent()?)?))
         .with_old_clusters(old_clusters(makers));
     repositories.with_fillers(|manifest| programs::filler_of(Path::new(manifest))).with_listeners(listens)
 }

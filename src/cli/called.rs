@@ -1,5 +1,5 @@
 //! What the documents, scripts and pipelines of a project say: which kustomizations to build, which manifests Podman runs,
-//! what else is done to them, and whether workloads are scaled to no pod.
+//! what else is done to them, whether workloads are scaled to no pod, and whether there is only one node.
 //!
 //! Nobody looks for that unless a finding depends on it.
 
@@ -9,7 +9,7 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use super::beside::read;
-use super::paths::{context_of, slashes};
+use super::paths::{context_of, name_of, slashes};
 use crate::cluster::{Command, is_script};
 use crate::lint::Call;
 
@@ -209,6 +209,25 @@ pub(super) fn stopper_of(manifest: &Path, workload: &str, stoppers: &dyn Fn(&Pat
 fn nearest(manifest: &Path, top: &Path, of_folder: impl Fn(&Path) -> Option<PathBuf>) -> Option<String> {
     let file = folders_above(manifest, top).find_map(of_folder)?;
     Some(slashes(file.strip_prefix(top).unwrap_or(&file)).into_owned())
+}
+
+/// The name of a document at the top of a repository that opens by saying that its cluster has a single node.
+pub(super) fn one_node_in(top: &Path) -> Option<String> {
+    const OPENING: usize = 6;
+    const CLUSTERS: &[&str] = &["k0s", "k3s", "kubernetes", "microk8s", "rke2", "talos"];
+    /// What speaks of other clusters, or of other times.
+    const BESIDES: &[&str] =
+        &["dev", "development", "from", "local", "multi", "or", "quickstart", "staging", "test", "was"];
+    let says_so = |name: &String| {
+        let text = read(&top.join(name)).unwrap_or_default();
+        text.lines().take(OPENING).any(|line| {
+            let line = format!("{name} {line}").to_ascii_lowercase();
+            let words: Vec<&str> = line.split(|it: char| !it.is_alphanumeric()).filter(|it| !it.is_empty()).collect();
+            let is_said = |three: &[&str]| matches!(three, ["single", "node", it] | [it, "single", "node"] if CLUSTERS.contains(it));
+            words.windows(3).any(is_said) && !words.iter().any(|word| BESIDES.contains(word))
+        })
+    };
+    entries(top, 0).iter().map(DirEntry::path).filter(|it| is_document(it)).map(|it| name_of(&it)).filter(says_so).min()
 }
 
 /// The paths that these files say to apply to a cluster.

@@ -72,6 +72,11 @@ impl Cluster<'_> {
         self.owner.is_for_flux
     }
 
+    /// Whether Flux or Argo CD does.
+    pub(crate) fn is_delivered(&self) -> bool {
+        self.owner.is_for_flux || !self.owner.syncs.is_empty()
+    }
+
     /// Says that somebody else applies this part of the project.
     pub(crate) fn leave_out_flux(&mut self) {
         self.owner.is_for_flux = false;

@@ -81,7 +81,9 @@ pub(super) fn prove_by_document(
             reads_as(after.root(), value)
         };
         if !as_expected {
-            let is_shared = tree.aliases().iter().any(|(_, anchored)| edits.iter().any(|edit| (anchored.start..=anchored.end + 1).contains(&edit.span.start)));
+            let is_shared = tree.aliases().iter().any(|(_, anchored)| {
+                edits.iter().any(|edit| (anchored.start..=anchored.end + 1).contains(&edit.span.start))
+            });
             return Err(if is_shared { "others share it by an anchor, and would get the change, too" } else { WRONG });
         }
     }

@@ -11,6 +11,7 @@ mod intent;
 mod live;
 mod lost;
 mod namesakes;
+mod one_node;
 mod outdated;
 mod printed;
 pub(super) mod reach;
@@ -281,6 +282,9 @@ impl<'f> Project<'f> {
         if let Some((repositories, _)) = &self.repositories {
             filled::settle(&mut diagnostics, repositories, &self.files);
             restarted::settle(&mut diagnostics, repositories, &self.files);
+            if self.cluster.is_delivered() {
+                one_node::settle(&mut diagnostics, repositories, &self.files);
+            }
         }
         let repositories = self.repositories.as_ref().map(|(repositories, _)| *repositories);
         if let Some(worlds) = self.worlds {

@@ -281,6 +281,8 @@ struct Summary<'r> {
     charts: usize,
     left_out: usize,
     incomplete: Vec<Needed<'r>>,
+    #[serde(skip_serializing_if = "<[_]>::is_empty")]
+    without_images: &'r [String],
 }
 
 impl<'r> Summary<'r> {
@@ -306,6 +308,7 @@ impl<'r> Summary<'r> {
             charts: coverage.charts,
             left_out: coverage.left_out,
             incomplete: coverage.open.iter().map(Needed::new).collect(),
+            without_images: &coverage.without_images,
         }
     }
 }

@@ -13,10 +13,15 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
             .or_else(|| strategy.block.as_ref().map(Spanned::place))
             .unwrap_or_else(|| workload.head());
         let (policy, written) = gap.policy;
+        let traffic = if policy == "externalTrafficPolicy" {
+            "what still reaches that node from outside"
+        } else {
+            "a node's traffic"
+        };
         let finding = Finding::at(
             place,
             format!(
-                "each update of {} leaves every node without it for a while, and {} sends a node's traffic nowhere else",
+                "each update of {} leaves every node without it for a while, and {} sends {traffic} nowhere else",
                 workload.title(),
                 gap.service.title()
             ),

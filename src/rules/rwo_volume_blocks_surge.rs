@@ -1,8 +1,8 @@
-use crate::cluster::{Cluster, HeldClaim, Need, RolloutNumbers, StrategyKind, WorkloadRef};
+use crate::cluster::{Cluster, HeldClaim, Need, Obstacle, RolloutNumbers, StrategyKind, WorkloadRef};
 use crate::finding::{Finding, Severity};
 use crate::words::count;
 
-pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
+pub(super) fn check<'c>(cluster: &'c Cluster, out: &mut Vec<Finding>) {
     for workload in cluster.workloads() {
         // A pod that may go first gives its volume to the new one.
         let blocked = |numbers: &RolloutNumbers| numbers.replicas > 1 || numbers.surge > 0 && numbers.unavailable == 0;
@@ -16,15 +16,20 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         let scaled = cluster.most_replicas(workload).filter(|(most, _)| *most > 1);
         let by_scale = scaled.filter(|_| rolling.or_else(several).is_none_or(|pods| pods == 1));
         let Some(pods) = by_scale.map(|(most, _)| most).or(rolling).or_else(several) else { continue };
-        for obstacle in cluster.obstacles(workload) {
-            let Need::Claim(held) = obstacle.need else { continue };
-            if held.by_pod || !cluster.is_kept_on_one_node(workload) {
-                let finding = report(cluster, workload, pods, held, by_scale.is_some());
-                out.push(match scaled {
-                    Some((most, place)) => finding.because(place, format!("it may ask for {}", count(most, "pod"))),
-                    None => finding,
-                });
-            }
+        let claim = |obstacle: Obstacle<'c>| if let Need::Claim(held) = obstacle.need { Some(held) } else { None };
+        let claims = cluster.obstacles(workload).into_iter().filter_map(claim);
+        let mut claims: Vec<_> = claims.filter(|held| held.by_pod || !cluster.is_kept_on_one_node(workload)).collect();
+        claims.sort_by_key(|held| !held.by_pod);
+        // For one pod one change frees them all.
+        let others = if pods == 1 { claims.split_off(claims.len().min(1)) } else { Vec::new() };
+        for held in claims {
+            let finding = report(cluster, workload, pods, held, by_scale.is_some());
+            let finding =
+                others.iter().fold(finding, |it, other| it.because(other.volume.block.place(), "it is held, too"));
+            out.push(match scaled {
+                Some((most, place)) => finding.because(place, format!("it may ask for {}", count(most, "pod"))),
+                None => finding,
+            });
         }
     }
 }

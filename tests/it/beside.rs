@@ -698,7 +698,7 @@ fn a_patch_for_several_is_changed_as_far_as_all_of_them_want_it() {
             run(&project(&files), &[&["--select", "prestop-exceeds-grace-period", "--diff"], more].concat()).1
         };
         let made = [diff(&[]), diff(&["--unsafe-fixes"])].map(|diff| diff.contains("+++ b/patch.yaml"));
-        assert_eq!(made, [is_safe, !other.contains("kind: Job")], "{other}");
+        assert_eq!(made, [is_safe, !other.contains("kind: Job") || other.contains("preStop")], "{other}");
     }
     let one = "{apiVersion: apps/v1, kind: Deployment, metadata: {name: any}, spec: {replicas: 1}}\n";
     let beat = alike.replace("lifecycle: {preStop: {sleep: {seconds: 20}}}", "command: [celery, beat]");
@@ -910,5 +910,21 @@ fn no_budget_is_added_that_argo_may_not_apply() {
         let folder = project(&[("web.yaml", &web), ("service.yaml", SERVICE), ("argo/project.yaml", &allowed)]);
         let (_, diff, said) = run(&folder, &["--diff", "--unsafe-fixes", "--select", "missing-pdb"]);
         assert_eq!((diff.contains("PodDisruptionBudget"), said.contains("has to allow")), (is_added, !is_added));
+    }
+}
+
+#[test]
+fn nobody_misses_a_budget_in_a_cluster_of_one_node() {
+    let web = deployment("          image: registry.tide.net/tide:1");
+    let order = "apiVersion: kustomize.toolkit.fluxcd.io/v1\nkind: Kustomization\nmetadata: {name: all}\nspec: {path: ./apps}\n";
+    for (order, opening, severity) in [
+        (order, "# Tide\n\nA single-node [k3s](https://k3s.io) cluster.\n", "info"),
+        (order, "Staging is a single-node k3s cluster.\n", "warning"),
+        (order, "A single-node Redis on Kubernetes.\n", "warning"),
+        ("", "Try it on a single-node k3s cluster.\n", "warning"),
+    ] {
+        let files =
+            [("apps/web.yaml", &*web), ("apps/service.yaml", SERVICE), ("all.yaml", order), ("README.md", opening)];
+        assert_eq!(first_finding("missing-pdb", &files)["severity"], severity, "{opening}");
     }
 }

@@ -139,10 +139,10 @@ pub(crate) fn begin_chart(folder: &str) -> Option<(TempDir, impl Fn(&str, &str))
     std::fs::create_dir_all(top.join(folder).join("templates")).unwrap();
     std::fs::write(top.join(folder).join("Chart.yaml"), "apiVersion: v2\nname: web\nversion: 1.0.0\n").unwrap();
     Some((project, move |path: &str, text: &str| {
-let file = top.join(path);
-std::fs::create_dir_all(file.parent().unwrap()).unwrap();
-std::fs::write(file, text).unwrap();
-}))
+        let file = top.join(path);
+        std::fs::create_dir_all(file.parent().unwrap()).unwrap();
+        std::fs::write(file, text).unwrap();
+    }))
 }
 
 #[test]
@@ -641,7 +641,7 @@ fn help_in_a_chart_speaks_of_its_templates_and_values() {
     write("templates/web.yaml", &WEB.replace("image: example/web:1", variable));
     assert_eq!(help("wrong-type"), "put `| quote` behind what prints it");
     write("templates/web.yaml", &format!("{WEB}{literal}"));
-    assert_eq!(help("pdb-blocks-eviction"), "write `maxUnavailable: 1`, which never blocks");
+    assert_eq!(help("pdb-blocks-eviction"), "write `maxUnavailable: 1` in place of `minAvailable`, which never blocks");
     write("templates/web.yaml", WEB);
     write("templates/proxy-budget.yaml", &format!("{{{{ if .Values.proxy.guard }}}}\n{literal}{{{{ end }}}}\n"));
     write("templates/web-budget.yaml", &format!("{{{{ if .Values.guard }}}}\n{literal}{{{{ end }}}}\n"));

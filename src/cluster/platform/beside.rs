@@ -49,6 +49,7 @@ pub struct Repositories {
     applied: Box<Applied>,
     listens: Box<Listens>,
     old_cluster: Box<Versions>,
+    one_node: Box<Teller>,
 }
 
 impl Repositories {
@@ -70,6 +71,7 @@ impl Repositories {
             applied: Box::new(|_| false),
             listens: Box::new(|_, _| None),
             old_cluster: Box::new(|_| None),
+            one_node: Box::new(|_| None),
         }
     }
 
@@ -83,6 +85,17 @@ impl Repositories {
     #[must_use]
     pub fn with_old_clusters(self, version: impl Fn(&str) -> Option<Version> + Send + Sync + 'static) -> Self {
         Self { old_cluster: Box::new(version), ..self }
+    }
+
+    /// Takes who finds the document that says that the cluster of the repository around a location has a single node.
+    #[must_use]
+    pub fn with_tellers_of_one_node(self, teller: impl Fn(&str) -> Option<String> + Send + Sync + 'static) -> Self {
+        Self { one_node: Box::new(teller), ..self }
+    }
+
+    /// The name of that document.
+    pub(crate) fn teller_of_one_node(&self, location: &str) -> Option<String> {
+        (self.one_node)(location)
     }
 
     /// Takes who finds the program that reads the manifest at a location, and changes it before it is applied.

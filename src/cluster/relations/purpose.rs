@@ -8,9 +8,9 @@ use crate::source::Source;
 pub(crate) use files::Purposes;
 use files::parts;
 use names::{
-    APPLICATIONS, ASIDE, COPIES, ENVIRONMENTS, FOR_USERS, GOLDEN, IN_APPLICATIONS, INVENTED, LOCAL, OF_COURSES,
-    OF_LESSONS, OF_SHOWS, OF_TEACHING, OF_TEST_DATA, OF_TESTS, OF_TRIALS, OF_VARIANTS, PRODUCTS, REFUSED, SHARED,
-    TAUGHT, TESTED,
+    APPLICATIONS, ASIDE, COPIES, ENVIRONMENTS, FOR_USERS, GOLDEN, HOME_LABS, IN_APPLICATIONS, INVENTED, LOCAL,
+    OF_COURSES, OF_LESSONS, OF_SHOWS, OF_TEACHING, OF_TEST_DATA, OF_TESTS, OF_TRIALS, OF_VARIANTS, PRODUCTS, REFUSED,
+    SHARED, TAUGHT, TESTED,
 };
 
 /// What a file's manifests are for.
@@ -141,6 +141,7 @@ fn trial_or_lesson(name: &str) -> Purpose {
     {
         Purpose::Lesson
     } else if OF_TRIALS.contains(&name)
+        || HOME_LABS.contains(&name)
         || is_environment(name)
         || name.starts_with("test-")
         || name.ends_with("-test")

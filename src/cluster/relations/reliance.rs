@@ -208,6 +208,11 @@ impl Cluster<'_> {
         self.reliance_on(self.workload(subject.object()?)?)
     }
 
+    /// Whether the file of a place is for a trial, whose data are made again. Those of a home lab are not.
+    pub(crate) fn has_data_to_spare(&self, place: Span) -> bool {
+        self.purpose_of_file(place) == Purpose::Trial && !self.purposes.is_of_home_lab(place)
+    }
+
     /// What the file of a place is for.
     pub fn purpose_of_file(&self, place: Span) -> Purpose {
         self.purposes.of_file(place)

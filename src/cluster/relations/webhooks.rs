@@ -26,7 +26,7 @@ pub struct SelfBlocking<'c> {
     pub namespace: &'c str,
     /// Whether they are made without it, and it is asked when they get a node.
     pub at_binding: bool,
-    /// Whether other applications are in that namespace, which would pass with them.
+    /// Whether other applications are in that namespace, as in `default`, which would pass with them.
     pub has_neighbours: bool,
     /// A label that tells its pods from theirs.
     pub own_label: Option<(&'c str, &'c str)>,
@@ -88,7 +88,8 @@ impl Cluster<'_> {
                         |(key, value): &(&str, &str)| others.iter().all(|it| it.labels.value(key) != Some(value));
                     let own_label = workload.body.selector.iter().flat_map(Selector::wanted).find(is_own);
                     // Without a release, Helm takes `default`.
-                    let (has_neighbours, is_of_chart) = (!others.is_empty(), self.is_chart && namespace == "default");
+                    let is_of_chart = self.is_chart && namespace == "default";
+                    let has_neighbours = !others.is_empty() || namespace == "default" && !is_of_chart;
                     SelfBlocking { webhook, workload, namespace, at_binding, has_neighbours, own_label, is_of_chart }
                 })
             })

@@ -58,8 +58,7 @@ impl Cluster<'_> {
             let metadata = &workload.object.metadata;
             metadata.generate_name.is_absent() && ANEW.iter().all(|key| metadata.annotations.get(key).is_none())
         };
-        (self.owner.is_for_flux || !self.owner.syncs.is_empty())
-            && subject.object().and_then(|id| self.workload(id)).is_some_and(stays)
+        self.is_delivered() && subject.object().and_then(|id| self.workload(id)).is_some_and(stays)
     }
 
     /// Whether an object that is refused today would block drains, take pods away, or add one where one may run.

@@ -20,7 +20,9 @@ impl Carrier<'_> {
         let help = match rule {
             // To write the value there would take it from the values.
             "wrong-type" if is_of_values && help.ends_with("\"`") => "put `| quote` behind what prints it".to_owned(),
-            "pdb-blocks-eviction" if !is_of_values && !self.is_packed(origin) => help.replacen(NO_MINIMUM, "", 1),
+            "pdb-blocks-eviction" if !is_of_values && !self.is_packed(origin) => {
+                help.replacen(NO_MINIMUM, " in place of `minAvailable`", 1)
+            }
             "pdb-blocks-eviction" if template.contains("minAvailable:") && !template.contains("maxUnavailable") => {
                 help.replacen(NO_MINIMUM, " in place of `minAvailable` in the template", 1)
             }

@@ -38,8 +38,8 @@ fn grade(cluster: &Cluster, rule: &Rule, finding: &mut Finding, elsewhere: Elsew
     let is_of_test = cluster.purpose_of_file(finding.span) >= Purpose::Aside && !is_about_us(rule);
     let is_of_operation = OF_OPERATION.contains(&rule.group);
     let purpose = cluster.purpose_of_file(finding.span);
-    let is_of_lesson =
-        is_of_operation && purpose == Purpose::Lesson || COSTS_DATA == rule.id && purpose == Purpose::Trial;
+    let is_of_lesson = is_of_operation && purpose == Purpose::Lesson
+        || COSTS_DATA == rule.id && cluster.has_data_to_spare(finding.span);
     let is_of_draft = is_of_operation && !LOSING.contains(&rule.id) && cluster.is_about_draft(finding);
     let is_local = rule.id == BLOCKS_DRAINS && cluster.is_about_local_budget(finding)
         || rule.group != Group::Input && cluster.is_about_local_ingress(finding);

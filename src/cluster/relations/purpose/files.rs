@@ -5,6 +5,7 @@ use std::sync::Arc;
 
 use foldhash::HashMap;
 
+use super::names::HOME_LABS;
 use super::releases::Releases;
 use super::{Purpose, is_for_users, is_part_of_course, speaks_for, teaches, telling, trial_or_lesson};
 use crate::model::Object;
@@ -111,6 +112,12 @@ impl Purposes {
             Some((purpose, _)) => *purpose,
             None => Purpose::default(),
         }
+    }
+
+    /// Whether the file of a place is for a home lab, and for no trial there.
+    pub(in crate::cluster) fn is_of_home_lab(&self, place: Span) -> bool {
+        let mut trials = self.folder(place).split('/').filter(|name| trial_or_lesson(name) != Purpose::Use).peekable();
+        trials.peek().is_some() && trials.all(|name| HOME_LABS.contains(&name))
     }
 
     /// Whether the file of a place is called production.

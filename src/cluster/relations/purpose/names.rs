@@ -124,9 +124,10 @@ pub(super) const OF_TRIALS: &[&str] = &[
     "mocks",
     "test",
     "testing",
-    "homelab",
-    "home-lab",
 ];
+
+/// Those of what may be away as well, and has data that are to last.
+pub(super) const HOME_LABS: &[&str] = &["homelab", "home-lab"];
 
 /// Folders and namespaces of what teaches.
 pub(super) const OF_LESSONS: &[&str] = &[
