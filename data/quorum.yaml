@@ -4,6 +4,7 @@
 # images      last parts of image names; with a slash, the last two
 # flags       one of these has to be among the words of the command and the arguments, or the variables of `env`
 # also        and one of these
+# in_files    where that one names a file of a known ConfigMap, the word that has to be in it
 # inline      says the same as a flag, in a variable that holds a whole configuration
 #   variables the names of such variables
 #   says      what one of them has to hold, without white space
@@ -99,6 +100,7 @@
   images: [nats, nats-server]
   flags: [--cluster, -cluster, --cluster_name, --routes, -routes]
   also: [-js, --js, -jetstream, --jetstream, -c, --config]
+  in_files: jetstream
   source: https://docs.nats.io/running-a-nats-service/configuration/clustering/jetstream_clustering
 
 - name: NATS Streaming

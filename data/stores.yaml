@@ -14,7 +14,7 @@
 # begins_in   where those write to as long as nobody names a folder, in words
 # variables   variables of `env` that name another folder
 # flags       arguments that do
-# without     none of these may be among the words of the command: other programs of the image
+# without     none of these may be among the words of the command: other programs of the image, and modes without a folder
 # waits       whether a second one runs on for half a minute or more while it waits for the lock of the first. Those that end at
 #             once may never be seen running.
 # expendable  whether many run it without a volume, and get along with the loss
@@ -123,7 +123,7 @@
   images: [influxdb]
   servers: [influxd, influxdb3]
   folders: [/var/lib/influxdb, /var/lib/influxdb2, /bitnami/influxdb]
-  without: [influx]
+  without: [influx, s3, google, azure, --object-store=s3, --object-store=google, --object-store=azure]
   source: https://github.com/influxdata/influxdb/issues/24320
 
 - name: Neo4j

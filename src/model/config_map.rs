@@ -53,6 +53,8 @@ const WORDS: &[&str] = &[
     "QUORUM_VOTERS",
     "initial-cluster",
     "INITIAL_CLUSTER",
+    "nats.conf",
+    "nats-server.conf",
     "retry_join",
     "server.2=",
     "ZOO_SERVERS",

@@ -281,7 +281,6 @@ struct Summary<'r> {
     charts: usize,
     left_out: usize,
     incomplete: Vec<Needed<'r>>,
-    #[serde(skip_serializing_if = "<[_]>::is_empty")]
     without_images: &'r [String],
 }
 

@@ -6,6 +6,10 @@ use crate::words::{all_pods, count, list};
 pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
     for budget in cluster.budgets() {
         let Some(numbers) = cluster.budget_as_declared(budget) else { continue };
+        // Pods that keep room for others are there to be evicted.
+        if numbers.matched.iter().all(|matched| cluster.only_waits(matched.workload)) {
+            continue;
+        }
         let (field, amount) = match budget.limit() {
             Limit::MinAvailable(amount) => ("minAvailable", amount),
             Limit::MaxUnavailable(amount) => ("maxUnavailable", amount),

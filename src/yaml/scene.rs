@@ -123,7 +123,10 @@ impl Scene<'_> {
     fn plainly(self, problem: &Problem, at: usize) -> SyntaxError {
         let here = self.token(at);
         let new = |message: &str| SyntaxError::new(here, message);
-        if let Some(error) = matches!(problem, Problem::Indentation).then(|| self.key_in_list(at)).flatten() {
+        if let Some(error) = matches!(problem, Problem::Indentation)
+            .then(|| self.key_in_list(at).or_else(|| self.wide_dash(at)))
+            .flatten()
+        {
             return error;
         }
         match problem {
@@ -226,6 +229,17 @@ impl Scene<'_> {
         let is_outvoted = is_alone && below.into_iter().any(|line| indentation(line) == due);
         let start = self.text.get(first..)?;
         is_outvoted.then(|| first + start.len() - start.trim_start().len())
+    }
+
+    /// Blanks behind the dash of the line above, which put its key to the right of what belongs to it.
+    fn wide_dash(self, at: usize) -> Option<SyntaxError> {
+        let line = self.line(at);
+        let above = self.text.get(self.start..line.start)?.lines().next_back()?;
+        let key = above.trim_start().strip_prefix("-  ")?.trim_start();
+        let is_between = (indentation(above) + 2..above.len() - key.len()).contains(&indentation(self.text.get(line)?));
+        let start = key.as_ptr().addr() - self.text.as_ptr().addr();
+        let error = SyntaxError::new(self.token(start), "this key stands further to the right than the lines below it");
+        is_between.then(|| error.help("take out blanks behind its `-`"))
     }
 
     /// A key that was written between another one and the items of its list, of which one is on a line.

@@ -928,3 +928,11 @@ fn nobody_misses_a_budget_in_a_cluster_of_one_node() {
         assert_eq!(first_finding("missing-pdb", &files)["severity"], severity, "{opening}");
     }
 }
+
+#[test]
+fn a_missing_file_outside_of_a_kustomization_would_be_refused_too() {
+    let recipe = "resources: [service.yaml]\nconfigMapGenerator: [{name: tide, files: [../tide.properties]}]\n";
+    let finding =
+        first_finding("kustomization-refused", &[("prod/kustomization.yaml", recipe), ("prod/service.yaml", SERVICE)]);
+    assert!(finding["help"].as_str().unwrap().contains("to a file within this folder"), "{finding}");
+}

@@ -122,10 +122,10 @@ fn no_fix_meets_what_flux_changes_about_a_release() {
     let order = "apiVersion: kustomize.toolkit.fluxcd.io/v1\nkind: Kustomization\nmetadata: {name: apps}\nspec:\n  path: ./base\n  \
                  patches: [{target: {kind: HelmRelease}, patch: '[{op: add, path: /spec/values, value: {grace: 3}}]'}]\n";
     let overlay = "resources: [../base]\npatches: [{path: more.yaml}]\n";
-    for files in [
-        vec![("order.yaml", order.to_owned())],
-        vec![("base/release.yaml", release("  values:\n    grace: ${GRACE}\n"))],
-        vec![("prod/more.yaml", values("grace: 3")), ("prod/kustomization.yaml", overlay.to_owned())],
+    for (severity, files) in [
+        ("info", vec![("order.yaml", order.to_owned())]),
+        ("warning", vec![("base/release.yaml", release("  values:\n    grace: ${GRACE}\n"))]),
+        ("info", vec![("prod/more.yaml", values("grace: 3")), ("prod/kustomization.yaml", overlay.to_owned())]),
     ] {
         let Some((project, write)) = begin_chart("charts/web") else { return };
         write("charts/web/templates/web.yaml", &web_with(""));
@@ -137,6 +137,7 @@ fn no_fix_meets_what_flux_changes_about_a_release() {
             write(path, text);
         }
         assert_eq!(diff(project.path(), "missing-prestop-delay"), "", "{files:?}");
+        assert_eq!(severities(&project, "missing-prestop-delay"), [severity], "{files:?}");
     }
 }
 

@@ -896,7 +896,8 @@ fn a_workload_without_an_image_is_named_unless_it_is_a_patch() {
     let bare = DEPLOYMENT.replace("image: example/shop:1, ", "");
     let is_named = |files: &[(&str, &str)]| run(&project(files), &[]).1.contains("no `image`, such as web.yaml");
     assert!(is_named(&[("web.yaml", &bare)]));
-    assert!(run(&project(&[("web.yaml", &bare)]), &["--output-format=json"]).1.contains("withoutImages"));
+    let (_, json, _) = run(&project(&[("web.yaml", &bare)]), &["--output-format=json"]);
+    assert_eq!(serde_json::from_str::<serde_json::Value>(&json).unwrap()["summary"]["withoutImages"][0], "web.yaml");
     assert!(!is_named(&[("web.yaml", &bare), ("base/web.yaml", DEPLOYMENT)]));
 }
 

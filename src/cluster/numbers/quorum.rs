@@ -47,6 +47,7 @@ struct System {
     flags: Vec<String>,
     #[serde(default)]
     also: Vec<String>,
+    in_files: Option<String>,
     inline: Option<Inline>,
     role: Option<Role>,
     #[serde(default)]
@@ -216,8 +217,20 @@ impl Cluster<'_> {
     }
 
     fn system_of(&self, workload: WorkloadRef<'_>) -> Option<(Match, &'static System)> {
-        self.containers(workload)
-            .find_map(|container| voting_as(container.container, workload).filter(|_| !is_sidecar(container.container)))
+        self.containers(workload).find_map(|container| {
+            let (votes, system) =
+                voting_as(container.container, workload).filter(|_| !is_sidecar(container.container))?;
+            let is_off = |word: &String| {
+                let files = self.mounted_files(container);
+                let may_say = |text: &str| text.contains(word) || text.contains("include");
+                let flags = system.also.iter().filter(|flag| container.words().flatten().any(|it| says(it, flag)));
+                // The only flag is the one that names the file.
+                flags.count() == 1
+                    && files.iter().any(|file| container.words().flatten().any(|it| it.ends_with(&file.path)))
+                    && !files.iter().any(|file| may_say(&file.text.value))
+            };
+            (!system.in_files.as_ref().is_some_and(is_off)).then_some((votes, system))
+        })
     }
 }
 

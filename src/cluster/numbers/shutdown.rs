@@ -248,8 +248,12 @@ impl Cluster<'_> {
     /// Whether a hook has a `${NAME}` that Flux fills in, or whatever fills in the other placeholders of its workload.
     fn is_filled_in(&self, hook: &Hook, workload: WorkloadRef<'_>) -> bool {
         let Some(Ineffective::UnexpandedVariable { reference, in_shell: false }) = &hook.mistake else { return false };
-        reference.starts_with("${")
-            && (self.has_placeholders(workload) || self.is_for_flux() || reference.contains(":="))
+        let Some(name) = reference.strip_prefix('$').filter(|name| !name.starts_with('(')) else { return false };
+        if name.starts_with('{') {
+            return self.has_placeholders(workload) || self.is_for_flux() || name.contains(":=");
+        }
+        let may_have_it = |it: ContainerRef<'_>| it.env_from || it.env.iter().any(|variable| variable.name == name);
+        self.has_placeholders(workload) && !self.containers(workload).any(may_have_it)
     }
 
     fn evaluate(&self, container: ContainerRef<'_>) -> Option<Hook> {

@@ -150,9 +150,12 @@ impl Cluster<'_> {
     }
 
     /// Whether an owner who has old pods stop first may have a reason for it: that, pods that have to be apart, or a new
-    /// version that changes the database under the old one.
+    /// version that changes the database under the old one, or cannot join it.
     pub fn has_reason_for_turns(&self, workload: WorkloadRef<'_>) -> bool {
-        self.may_need_turns(workload) || self.keeps_apart(workload).is_some() || self.migrates(workload)
+        self.may_need_turns(workload)
+            || self.keeps_apart(workload).is_some()
+            || self.migrates(workload)
+            || self.takes_one_version(workload)
     }
 
     /// Whether the only pod of a workload keeps its state on a volume, which the next one opens while it stops.

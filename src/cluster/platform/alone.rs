@@ -150,6 +150,12 @@ impl Cluster<'_> {
         })
     }
 
+    /// Whether the pods of a workload form a group that may refuse a member of another version.
+    pub(in crate::cluster) fn takes_one_version(&self, workload: WorkloadRef<'_>) -> bool {
+        let mut images = self.containers(workload).filter_map(|container| container.container.image());
+        images.any(|image| ["flink", "hazelcast", "ignite"].contains(&Image::parse(image).name))
+    }
+
     /// Where something says that a pod keeps what it knows to itself, so that a second one would answer otherwise.
     pub(in crate::cluster) fn sign_of_state(&self, workload: WorkloadRef<'_>) -> Option<(Span, &'static str)> {
         let mapped = || {

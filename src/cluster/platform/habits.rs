@@ -12,8 +12,8 @@ const HELPERS: &[&str] = &[
     "cron",
     "crond",
     "ffmpeg",
-    "keepalived",
     "logrotate",
+    "newrelic-daemon",
     "rsyslogd",
     "soffice",
     "supercronic",
@@ -21,8 +21,11 @@ const HELPERS: &[&str] = &[
     "syslogd",
 ];
 
+/// Those that tell clients the way to it. To stop one, and then to wait, is the right order.
+const GUIDES: &[&str] = &["bgpd", "bird", "exabgp", "gobgpd", "keepalived", "nerve", "registrator"];
+
 /// What is in the names that people give to such programs.
-const OF_HELPERS: &[&str] = &["consume", "health", "mailer", "queue", "schedule", "worker"];
+const OF_HELPERS: &[&str] = &["consume", "health", "horizon", "mailer", "queue", "schedule", "worker"];
 
 impl Cluster<'_> {
     /// Whether a container's preStop hook does nothing but sleep, and say so.
@@ -106,6 +109,7 @@ pub(in crate::cluster) fn is_helper(container: &Container, stopped: &str) -> boo
                 || is_watcher(name)
                 || is_worker())
                 && !is_there_for(container, name)
+                || GUIDES.contains(&name)
         })
 }
 

@@ -172,9 +172,9 @@ impl Cluster<'_> {
         if refused || asked(annotations, "sidecar.istio.io/nativeSidecar", "true") {
             return None;
         }
-        let is_regular = asked(annotations, "sidecar.istio.io/nativeSidecar", "false") || has_old_istio(template);
+        let is_regular = asked(annotations, "sidecar.istio.io/nativeSidecar", "false");
         let is_gateway = self.containers(workload).any(|container| container.name() == "istio-proxy");
-        let may_be_native = self.kubernetes() >= ISTIO_NATIVE && !is_regular;
+        let may_be_native = self.kubernetes() >= ISTIO_NATIVE && !is_regular && !has_old_istio(template);
         let until = (may_be_native && !is_gateway).then_some("1.27");
         if let Some(label) = annotations.get(ISTIO_CONFIG) {
             let config: serde_yaml::Value = serde_yaml::from_str(label.value.known()?).ok()?;

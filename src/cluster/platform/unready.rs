@@ -7,7 +7,7 @@ use serde::Deserialize;
 use super::data;
 use super::image::Image;
 use crate::cluster::{Cluster, ContainerRef, Of, WorkloadRef};
-use crate::model::{Action, Probe, Service};
+use crate::model::{Action, Field, Probe, Service};
 
 /// A row of `data/reached-unready.yaml`.
 #[derive(Deserialize)]
@@ -32,9 +32,27 @@ impl Cluster<'_> {
         workloads.peek().is_some() && workloads.all(|workload| self.containers(workload).any(known))
     }
 
-    /// Whether a readiness probe of a workload asks for a page that only its leader answers with success.
+    /// Whether a readiness probe of a workload asks for what only its leader has: a page, or the lock of a broker.
     pub fn has_only_leader_ready(&self, workload: WorkloadRef<'_>) -> bool {
-        self.containers(workload).any(|container| container.readiness.as_deref().is_some_and(asks_for_lead))
+        self.containers(workload).any(|container| {
+            container.readiness.as_deref().is_some_and(|probe| asks_for_lead(probe) || self.stands_by(container, probe))
+        })
+    }
+
+    /// Whether a container is one of several brokers of which all but one wait, and fail a probe meanwhile.
+    /// Source: ibm-messaging/mq-helm#42; <https://activemq.apache.org/shared-file-system-master-slave>
+    fn stands_by(&self, container: ContainerRef<'_>, probe: &Probe) -> bool {
+        let waits = match probe.action.as_ref().map(|action| &action.value) {
+            Some(Action::Exec { command }) => {
+                command.first().and_then(Field::known).is_some_and(|it| it == "chkmqready")
+            }
+            Some(Action::TcpSocket { .. }) => {
+                container.image().is_some_and(|image| Image::parse(image).name.starts_with("activemq"))
+                    && self.template_of(container.workload).is_some_and(|it| !it.spec.claims.is_empty())
+            }
+            _ => false,
+        };
+        waits && self.replicas_of(container.workload).lowest > Some(1)
     }
 }
 

@@ -88,7 +88,7 @@ impl Cluster<'_> {
     }
 
     /// Whether a workload behind the Service of another one is an application of its own: it has another image, a Service
-    /// that is called after it, and no name as of another version.
+    /// that is called after it, and neither the name nor a label of another version.
     fn is_rival(&self, workload: WorkloadRef<'_>, meant: WorkloadRef<'_>, service: Of<'_, Service>) -> bool {
         const OF_VERSIONS: &[&str] =
             &["arm", "beta", "blue", "canary", "green", "legacy", "new", "next", "old", "preview", "stable"];
@@ -99,7 +99,15 @@ impl Cluster<'_> {
             let first = self.containers(of).find(|it| !is_sidecar(it.container))?;
             first.repository()?.rsplit('/').next().map(str::to_owned)
         };
+        let differs = |key: &&str| {
+            let [own, theirs] =
+                [workload, meant].map(|it| self.template_of(it).and_then(|pods| pods.labels.value(key)));
+            own != theirs
+        };
         is_called_after(service, meant)
+            && !["impl", "track", "variant"].iter().any(differs)
+            // `orders-go` may be what follows `orders`.
+            && (!own.starts_with(theirs) || ["app.kubernetes.io/component", "component", "role", "tier"].iter().any(differs))
             && !is_called_after(service, workload)
             && !has_version(own, theirs)
             && !has_version(theirs, own)

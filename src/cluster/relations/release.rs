@@ -225,13 +225,23 @@ impl Cluster<'_> {
     fn has_other_version(&self, pods: &[Selected<'_>], wanted: &Wanted<'_>, of: Option<WorkloadRef<'_>>) -> bool {
         pods.iter().any(|(workload, labels, found)| {
             let other = labels.value(wanted.key).filter(|value| *value != wanted.value);
-            other.is_some() && *found == Match::Yes && of.is_none_or(|of| self.share_an_image(of, *workload))
+            other.is_some()
+                && *found == Match::Yes
+                && of.is_none_or(|of| {
+                    self.share_an_image(of, *workload)
+                        || self.share_a_port(of, *workload) && are_namesakes(of, *workload)
+                })
         })
     }
 
     /// Whether two workloads run the same program, in whatever version.
     fn share_an_image(&self, a: WorkloadRef<'_>, b: WorkloadRef<'_>) -> bool {
         self.repositories(a).any(|image| self.repositories(b).any(|other| other == image))
+    }
+
+    fn share_a_port(&self, a: WorkloadRef<'_>, b: WorkloadRef<'_>) -> bool {
+        let first = |of: WorkloadRef<'_>| self.containers(of).next()?.ports.first()?.port.known().copied();
+        first(a).is_some_and(|port| first(b) == Some(port))
     }
 
     fn repositories<'c>(&'c self, workload: WorkloadRef<'c>) -> impl Iterator<Item = &'c str> {
@@ -245,6 +255,11 @@ impl WorkloadRef<'_> {
         let (_, last) = self.object.name().rsplit_once('-')?;
         ["blue", "green"].into_iter().find(|colour| *colour == last)
     }
+}
+
+/// Whether one workload is called after the other, as its successor is: `api` and `api-go`.
+fn are_namesakes(a: WorkloadRef<'_>, b: WorkloadRef<'_>) -> bool {
+    a.object.name().starts_with(b.object.name()) || b.object.name().starts_with(a.object.name())
 }
 
 /// Whether a Service has nothing but a version to choose between such halves.

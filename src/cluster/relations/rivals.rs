@@ -34,6 +34,7 @@ impl Cluster<'_> {
     fn are_rivals(&self, a: Of<'_, Autoscaler>, b: Of<'_, Autoscaler>) -> bool {
         let one_object = a.kind == b.kind && a.object.name() == b.object.name();
         !one_object
+            && !self.are_for_other_places(a.object, b.object)
             && agreement(&a.object.metadata.namespace, &b.object.metadata.namespace) == Some(Agreement::Same)
             && self.distance(a.object, b.object) <= Distance::Folder
             && a.target_group().zip(b.target_group()).is_none_or(|(a, b)| same_group(a, b))

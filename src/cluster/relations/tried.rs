@@ -1,7 +1,7 @@
 //! Which workloads are there to be tried, by what is written in them: they may be away for a moment.
 
 use super::demand::Demand;
-use super::purpose::{Purpose, are_other_places, is_trial, without_trial};
+use super::purpose::{Purpose, are_other_places, is_of_environment, is_trial, without_trial};
 use crate::cluster::platform::data::{DEMOS, OWNERS, matches};
 use crate::cluster::platform::image::Image;
 use crate::cluster::{Cluster, Distance, WorkloadRef};
@@ -15,13 +15,18 @@ impl Cluster<'_> {
         if purpose == Purpose::Use && is_trial() { Purpose::Trial } else { purpose }
     }
 
-    /// Whether two objects are written for different environments or clusters, by the names of their files and folders.
+    /// Whether two objects are written for different environments or clusters, by their names, their files' or their folders'.
     pub fn are_for_other_places(&self, one: &Object, other: &Object) -> bool {
         let is_tried_beside = |tried: &Object, used: &Object| {
             self.purposes.of_file(tried.span) == Purpose::Trial && self.purposes.is_called_production(used.span)
         };
+        let is_environment = |word: &str| is_of_environment(word.trim_end_matches(char::is_numeric));
+        let ends = one.name().rsplit_once('-').zip(other.name().rsplit_once('-'));
+        let are_called_so =
+            ends.is_some_and(|(a, b)| a.0 == b.0 && a.1 != b.1 && is_environment(a.1) && is_environment(b.1));
         are_other_places(self.purposes.folder(one.span), self.purposes.folder(other.span))
-            || one.span.source != other.span.source && (is_tried_beside(one, other) || is_tried_beside(other, one))
+            || one.span.source != other.span.source
+                && (is_tried_beside(one, other) || is_tried_beside(other, one) || are_called_so)
     }
 
     /// Whether a workload is called as one beside it, and as an environment: `shop-stage` beside `shop`.

@@ -273,8 +273,11 @@ impl<'s> Kustomize<'s> {
         }
         let kind = if role == NamedAs::Resource { ProblemKind::Missing } else { problem.kind };
         let step = if self.is_all_missing(level) { "write `resources: []`" } else { "remove it" };
-        let step =
-            format!("correct the path, or {step}, unless a script puts something there before `kustomize build`");
+        let within =
+            if role == NamedAs::Part && path.starts_with("../") { " to a file within this folder" } else { "" };
+        let step = format!(
+            "correct the path{within}, or {step}, unless a script puts something there before `kustomize build`"
+        );
         help(Problem { kind, ..problem }, step)
     }
 

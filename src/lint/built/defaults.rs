@@ -32,13 +32,16 @@ pub(super) fn settle<'f>(found: &mut [Instance], worlds: &[&World], file: impl F
             !theirs.contains(recipe) && plain.templates.iter().all(|id| id == recipe || theirs.contains(id))
         };
         let is_part = || is_own && plain.templates.len() > 1 && worlds.iter().any(holds_it);
+        let has_other_values =
+            |it: &&Rendering| it.is_amended || values_of(&it.name).is_some() && !it.orders.is_empty();
+        idle.extend(
+            all.iter().filter(|it| it.is_amended && it.name != plain.name).map(|it| (&*it.name, Severity::Error)),
+        );
         if is_own && all.iter().any(is_applied) {
             // Where only its name says that a file is for production, nobody knows which others are installed.
             let is_certain = all.iter().any(|it| is_applied(it) && !it.awaits_values);
             idle.insert(&plain.name, if is_certain { Severity::Error } else { Severity::Warning });
-        } else if plain.awaits_values && all.iter().any(|it| values_of(&it.name).is_some() && !it.orders.is_empty())
-            || is_part()
-        {
+        } else if plain.awaits_values && all.iter().any(has_other_values) || is_part() {
             idle.insert(&plain.name, Severity::Warning);
         }
     }

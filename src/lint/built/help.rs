@@ -33,11 +33,22 @@ impl Carrier<'_> {
             Some("count") => help.replacen("set `replicas: ", "set `count: ", 1),
             _ => help.replacen(" and remove `rollingUpdate`", " and `rollingUpdate: null`", 1),
         };
+        if marked() == Some("volumeClaimTemplates") {
+            return format!(
+                "{help}, with all that the base has in that list, which it replaces; a StatefulSet that exists has to be created anew for that"
+            );
+        }
         // Another patch may have the field, too.
         let others = self.world.rendering.inputs.iter().filter(|id| **id != origin.source);
         let texts = others.map(|id| self.project.file(*id).and_then(File::whole_text));
         let comes_back = |key: &&str| texts.clone().any(|text| text.is_none_or(|text| text.contains(key)));
-        match nulls(&help, repair.into_iter().flat_map(Repair::removed).filter(comes_back)) {
+        let removed = || repair.into_iter().flat_map(Repair::removed).filter(comes_back);
+        if let Some(field) = removed().next().filter(|_| matches!(self.key_before(origin), Some("path" | "value"))) {
+            return format!(
+                "{help} (in this patch, a field that replaces `{field}` takes `op: add`, and that one `op: remove`)"
+            );
+        }
+        match nulls(&help, removed()) {
             Some(nulls) => format!("{help} (in this patch, with {nulls})"),
             None => help,
         }
