@@ -210,7 +210,10 @@ impl Cluster<'_> {
         let mut selected = workload.body.selector.iter().flat_map(|it| self.neighbours_selected(workload.object, it));
         if let Some((job, ..)) = selected.find(|(other, ..)| other.is_job()) {
             return (
-                format!("{help}, by a label that those of {} lack: with them it allows no eviction", job.title()),
+                format!(
+                    "{help}, by a label that those of {} lack, if need be a new one: with them it allows no eviction",
+                    job.title()
+                ),
                 None,
             );
         }

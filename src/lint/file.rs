@@ -1,6 +1,6 @@
 //! Reading one file: its objects, and what could not be understood.
 
-mod classify;
+pub(super) mod classify;
 pub(super) mod duplicates;
 pub(super) mod origin;
 pub(super) mod releases;

@@ -93,8 +93,12 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
 /// How the program gets the signal, and the script still does all that it did.
 fn advice(process: &Process<'_>, blocked: Blocked) -> String {
     let (entry, command) = (process.entry, process.short_call());
-    let pass_on = |to: &str| {
-        format!("begin the script with `trap 'kill $!; wait; exit' TERM`, and write `& wait $!` behind {to}")
+    let pass_on = || {
+        // bash leaves all of `cd /app && serve &` to a second shell, which passes nothing on.
+        let braces = if process.is_in_chain() { ", both in `{ …; }`" } else { "" };
+        format!(
+            "begin the script with `trap 'kill $!; wait; exit' TERM`, and write `& wait $!` behind `{command}`{braces}"
+        )
     };
     // What ends by itself would be started with growing pauses by the kubelet.
     let has_to_stay = blocked == Blocked::BetweenRuns || process.declines_exec() || process.does_chores();
@@ -106,7 +110,7 @@ fn advice(process: &Process<'_>, blocked: Blocked) -> String {
             "begin the script with `trap exit TERM` and write `& wait` behind its `sleep`, or make it a CronJob"
                 .to_owned()
         }
-        _ if has_to_stay => pass_on(&format!("`{command}`")),
+        _ if has_to_stay => pass_on(),
         Frame::Loop => format!("replace the loop with `exec {command}`: the kubelet restarts what ends"),
         Frame::Branch => format!("let each branch end with `exec`, as in `exec {command}`"),
         Frame::Daemon => {
@@ -125,7 +129,7 @@ fn advice(process: &Process<'_>, blocked: Blocked) -> String {
         Frame::Script if blocked == Blocked::WithDash => format!("put `exec` in front of `{command}`"),
         // What it is told in front, as in `PORT=80 node server.js`, stays there.
         Frame::Script if process.is_last() => format!("write `exec` in front of `{command}`"),
-        Frame::Script if process.has_work_behind() => pass_on(&format!("`{command}`")),
+        Frame::Script if process.has_work_behind() => pass_on(),
         Frame::Script => format!("end the script with `exec {command}`"),
     }
 }

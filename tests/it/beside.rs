@@ -936,3 +936,23 @@ fn a_missing_file_outside_of_a_kustomization_would_be_refused_too() {
         first_finding("kustomization-refused", &[("prod/kustomization.yaml", recipe), ("prod/service.yaml", SERVICE)]);
     assert!(finding["help"].as_str().unwrap().contains("to a file within this folder"), "{finding}");
 }
+
+#[test]
+fn nobody_builds_a_copy_from_which_secrets_were_cut() {
+    for (value, severity) in [("***REMOVED***", "info"), ("*port", "error")] {
+        let service = SERVICE.replace("8080", value);
+        let files = [("kustomization.yaml", "resources: [service.yaml]\n"), ("service.yaml", &service)];
+        assert_eq!(first_finding("kustomization-refused", &files)["severity"], severity);
+    }
+}
+
+#[test]
+fn a_container_that_others_share_by_an_anchor_is_left_to_its_author() {
+    let web = deployment(
+        "          image: registry.tide.net/tide:1\n      initContainers:\n        - {<<: *tide, name: ebb, readinessProbe: null}",
+    );
+    let web = web.replace("- name: tide", "- &tide\n          name: tide");
+    let (_, out, _) =
+        run(&project(&[("web.yaml", &web), ("service.yaml", SERVICE)]), &["--select", "missing-prestop-delay"]);
+    assert!(out.contains("others share it by an anchor"), "{out}");
+}

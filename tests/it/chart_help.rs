@@ -149,3 +149,11 @@ fn the_image_that_a_new_chart_comes_with_stands_in_for_another() {
         assert_eq!(severities(&chart, "nginx-fast-shutdown").len(), found, "{image}");
     }
 }
+
+#[test]
+fn a_port_that_is_called_after_its_release_is_not_written_out() {
+    let Some((chart, write)) = begin_chart("") else { return };
+    let ports = "containerPort: 80, name: '{{ .Release.Name }}'}], readinessProbe: {tcpSocket: {port: ready}}";
+    write("templates/web.yaml", &WEB.replace("containerPort: 80}]", ports));
+    advises(&chart, "probe-port-name-unknown", "give `port` the expression that prints `web`");
+}

@@ -295,7 +295,7 @@ fn config_maps(
         let mut found: Vec<_> = found.collect();
         found.sort_by_key(|(near, ..)| *near);
         let nearest = found.pop();
-        if let Some((_, path, ..)) = found.iter().find(|(_, path, ..)| is_patch(path, texts)) {
+        if let Some((_, path, ..)) = found.iter().find(|(_, path, ..)| is_among_patches(path, texts)) {
             release.amend(from.place, &format!("Flux, for its values in `{}`", name_of(path)));
         }
         match nearest {
@@ -323,7 +323,7 @@ fn config_maps(
 }
 
 /// Whether the kustomization beside a file has it among its patches.
-fn is_patch(file: &Path, texts: &Texts) -> bool {
+fn is_among_patches(file: &Path, texts: &Texts) -> bool {
     let has_it = |recipe: &str| {
         let mut patches = recipe
             .lines()

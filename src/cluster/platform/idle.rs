@@ -58,7 +58,7 @@ impl Cluster<'_> {
         let is_other = |word: &str| {
             word.ends_with("/sh") || word.ends_with("/bash") || !STARTERS.iter().any(|starter| word.contains(starter))
         };
-        container.image() == Some("nginx:1.16.0") && self.is_of_chart(container.workload.object)
+        container.image() == Some("nginx:1.16.0") && self.is_chart
             || container.command.is_some() && container.words().all(|word| word.is_some_and(is_other))
     }
 }

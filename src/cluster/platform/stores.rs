@@ -76,7 +76,7 @@ impl Store<'_> {
         let (container, system) = (self.container, system_of(self.container)?);
         let volumes = &container.workload.body.template.as_ref()?.spec.volumes;
         let usual = || system.home(&Image::parse(container.image()?)).filter(|_| !has_settings(container, volumes));
-        named_folders(container, system).pop().or_else(|| usual()).filter(|it| it.starts_with('/') && !it.contains('$'))
+        named_folders(container, system).pop().or_else(usual).filter(|it| it.starts_with('/') && !it.contains('$'))
     }
 
     /// Whether its data are in a folder of its node, which another node does not have.

@@ -90,6 +90,7 @@ impl Cluster<'_> {
     /// Whether a workload behind the Service of another one is an application of its own: it has another image, a Service
     /// that is called after it, and neither the name nor a label of another version.
     fn is_rival(&self, workload: WorkloadRef<'_>, meant: WorkloadRef<'_>, service: Of<'_, Service>) -> bool {
+        const OF_ROLES: &[&str] = &["app.kubernetes.io/component", "component", "role", "tier"];
         const OF_VERSIONS: &[&str] =
             &["arm", "beta", "blue", "canary", "green", "legacy", "new", "next", "old", "preview", "stable"];
         let is_version = |word: &str| OF_VERSIONS.contains(&word) || word.contains(|it: char| it.is_ascii_digit());
@@ -107,7 +108,7 @@ impl Cluster<'_> {
         is_called_after(service, meant)
             && !["impl", "track", "variant"].iter().any(differs)
             // `orders-go` may be what follows `orders`.
-            && (!own.starts_with(theirs) || ["app.kubernetes.io/component", "component", "role", "tier"].iter().any(differs))
+            && (!own.starts_with(theirs) || OF_ROLES.iter().any(differs))
             && !is_called_after(service, workload)
             && !has_version(own, theirs)
             && !has_version(theirs, own)

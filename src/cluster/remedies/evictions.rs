@@ -12,7 +12,11 @@ pub(crate) const NO_MINIMUM: &str = " and `minAvailable: null`";
 impl Cluster<'_> {
     /// What to write for a budget that allows no eviction at some number of pods.
     pub fn eviction_advice(&self, budget: Of<'_, Budget>, numbers: Option<&BudgetNumbers<'_>>) -> String {
-        let Some(numbers) = numbers else { return "write `maxUnavailable: 1`".to_owned() };
+        let Some(numbers) = numbers else {
+            let is_known = self.workloads_of_budget(budget).next().is_some();
+            let unless = if is_known { "" } else { ", unless a program makes its pods for work that is to finish" };
+            return format!("write `maxUnavailable: 1`{unless}");
+        };
         if numbers.matched.iter().all(|matched| matched.workload.kind == WorkloadKind::Pod) {
             return "put the pods into a Deployment with 2 replicas or more, or delete the budget".to_owned();
         }

@@ -82,6 +82,18 @@ impl Process<'_> {
         self.starter.map_or_else(|| self.rest().is_some_and(is_left), |starter| starter.in_background)
     }
 
+    /// Whether it stands behind `&&`.
+    pub fn is_in_chain(&self) -> bool {
+        let Some(program) = self.entry.command.first() else { return false };
+        let has_it = |rest: &str| {
+            rest.trim_start_matches([' ', '\\', '\n'])
+                .split([';', '\n'])
+                .next()
+                .is_some_and(|call| call.contains(program))
+        };
+        self.scripts().flat_map(|script| script.split("&&").skip(1)).any(has_it)
+    }
+
     /// Whether it only speaks to a server, so that an earlier command of its script does the work.
     pub fn is_client(&self) -> bool {
         const CLIENTS: &[&str] = &["curl", "mongosh", "mysql", "psql", "redis-cli", "sqlcmd", "wget"];

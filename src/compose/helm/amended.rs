@@ -94,10 +94,10 @@ fn is_release(node: Node<'_>) -> bool {
     str_of(node, "kind") == Some("HelmRelease")
 }
 
-/// The first line of some values in which Flux has yet to fill in something that may change what rules look at.
+/// The name of the first variable that Flux has yet to fill into some values, where that may change what rules look at.
 pub(super) fn substituted(values: &str) -> Option<&str> {
-    let is_open = |line: &&str| line.split_once("${").is_some_and(|(key, _)| tells(key) && !key.contains('#'));
-    values.lines().find(is_open).map(str::trim)
+    let mut lines = values.lines().filter_map(|line| line.split_once("${"));
+    lines.find(|(key, _)| tells(key) && !key.contains('#'))?.1.split([':', '}']).next()
 }
 
 /// Whether something that is written may change what rules look at.

@@ -203,8 +203,8 @@ fn of_flux(root: Node<'_>) -> Option<Release> {
     }
     if let Some(values) = spec.get("values") {
         release.inline.add(values.value, &str::to_owned);
-        if let Some(line) = amended::substituted(values.value.text()) {
-            release.lacks.push(Open::new(values.key_span, format!("Flux, to fill in `{line}`")));
+        if let Some(name) = amended::substituted(values.value.text()) {
+            release.lacks.push(Open::new(values.key_span, format!("Flux, for its variable `{name}`")));
         }
     }
     if let Some(renderers) = spec.get("postRenderers").filter(|entry| amended::tells(&entry.value.to_json())) {

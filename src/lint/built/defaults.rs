@@ -34,6 +34,7 @@ pub(super) fn settle<'f>(found: &mut [Instance], worlds: &[&World], file: impl F
         let is_part = || is_own && plain.templates.len() > 1 && worlds.iter().any(holds_it);
         let has_other_values =
             |it: &&Rendering| it.is_amended || values_of(&it.name).is_some() && !it.orders.is_empty();
+        // Nobody gets these as they are rendered here.
         idle.extend(
             all.iter().filter(|it| it.is_amended && it.name != plain.name).map(|it| (&*it.name, Severity::Error)),
         );

@@ -57,9 +57,11 @@ impl Shared {
         // More time to stop harms nobody else, but for a Job, which has to be created anew.
         let is_grace = |change: &Change| matches!(change, Change::Set { at, .. } if at.path.last().is_some_and(|key| key == GRACE));
         let has_job = || carrier.world.file.objects.iter().any(|object| object.kind.value == "Job");
-        let least = (repair.changes.iter().all(is_grace) && !has_job())
-            .then_some(Applicability::Unsafe.min(repair.applicability));
-        limits.fold(Some(repair.applicability), Ord::min).max(least)
+        let least = || {
+            (repair.changes.iter().all(is_grace) && !has_job())
+                .then_some(Applicability::Unsafe.min(repair.applicability))
+        };
+        limits.fold(Some(repair.applicability), Ord::min).or_else(least)
     }
 }
 

@@ -71,7 +71,7 @@ impl Carrier<'_> {
         let other = locate::object_at(&self.world.file, finding.related.first()?.span)?;
         let read =
             |piece: &Piece| Some(self.text().get(piece.start as usize..piece.end as usize)?.trim_matches(['"', '\'']));
-        let theirs = if key == "targetPort" { "name" } else { key };
+        let theirs = if matches!(key, "port" | "targetPort") { "name" } else { key };
         let is_printed = |pair: &[Piece]| matches!(pair, [key, it] if !it.verbatim && read(key) == Some(theirs) && read(it) == Some(value));
         self.pieces_of(other.span).windows(2).any(is_printed).then(|| {
             format!("{before}give `{key}` the expression that prints `{value}` in the {}{rest}", other.kind.value)
@@ -141,9 +141,14 @@ fn undone_by_default(help: &str, template: &str) -> Option<&'static str> {
     EMPTY.iter().find(|(key, empty)| help.contains(&format!("{key}: {empty}")) && has_default(key)).map(|(key, _)| *key)
 }
 
-/// Rules whose help has a name or a label of another object.
-const NAMING: &[&str] =
-    &["autoscaler-target-missing", "pdb-selects-nothing", "service-selects-nothing", "service-target-port-unresolved"];
+/// Rules whose help has a name or a label of another object, or of a port.
+const NAMING: &[&str] = &[
+    "autoscaler-target-missing",
+    "pdb-selects-nothing",
+    "probe-port-name-unknown",
+    "service-selects-nothing",
+    "service-target-port-unresolved",
+];
 
 const BUDGET: &str = "kind: PodDisruptionBudget";
 

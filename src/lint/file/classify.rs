@@ -7,9 +7,12 @@ use memchr::{memchr_iter, memmem, memrchr};
 
 use crate::model::has_word_in_colons;
 
+/// What git-filter-repo and BFG leave in place of a secret.
+pub(in crate::lint) const CUT_OUT: &str = "***REMOVED***";
+
 /// Whether a document that is not YAML is a template of some dialect, or a copy from which secrets were cut.
 pub(in crate::lint) fn is_template(document: &str) -> bool {
-    ["{{", "{%", "<%", "%{ ", "%{~", "[[- ", "[[ .", "***REMOVED***"].iter().any(|mark| document.contains(mark))
+    ["{{", "{%", "<%", "%{ ", "%{~", "[[- ", "[[ .", CUT_OUT].iter().any(|mark| document.contains(mark))
         || document.lines().any(has_placeholder)
         || emrichen_code(document).is_some()
 }

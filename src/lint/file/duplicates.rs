@@ -43,7 +43,8 @@ pub(in crate::lint) fn problems(tree: &Tree<'_>, read_as: ReadAs) -> Vec<Problem
             return slips.insert(slip.span).then_some(slip);
         }
         if let Some(key) = begins.filter(|_| is_at_margin(text, duplicate)) {
-            return (duplicate.key == key).then(|| missing_separator(duplicate, read_as));
+            return (duplicate.key == key)
+                .then(|| copy(tree, duplicate).unwrap_or_else(|| missing_separator(duplicate, read_as)));
         }
         let values = tree.values_of(duplicate);
         if read_as == ReadAs::Patch {
@@ -64,6 +65,16 @@ pub(in crate::lint) fn problems(tree: &Tree<'_>, read_as: ReadAs) -> Vec<Problem
         Some(Problem { help, ..problem })
     };
     duplicates.iter().filter(|duplicate| !is_blackened(&duplicate.key)).filter_map(&mut problem).collect()
+}
+
+/// What to say where the second object of a document is the first one again, so that nothing is lost.
+fn copy(tree: &Tree<'_>, begins: &Duplicate) -> Option<Problem> {
+    let mut effort = EFFORT;
+    let mut values = tree.duplicates().iter().map(|duplicate| tree.values_of(duplicate));
+    values.all(|[first, last]| has(last, first, true, &mut effort)).then(|| Problem {
+        help: Some("remove the copy that begins here: kustomize refuses it".to_owned()),
+        ..repeated_key(begins, "as all of this object is")
+    })
 }
 
 /// Adds what is written twice in a document to its other problems. A key that is indented too far is no field where it is,

@@ -1,10 +1,12 @@
-//! Manifests that nobody applies as they are: a program reads them, and fills them in first, or they are for Podman.
+//! Manifests that nobody applies as they are: a program reads them, and fills them in first, they are for Podman, or
+//! secrets were cut from them.
 
 use std::collections::BTreeMap;
 
 use crate::cluster::Repositories;
 use crate::finding::{Finding, Severity};
 use crate::lint::File;
+use crate::lint::file::classify::CUT_OUT;
 use crate::report::Diagnostic;
 use crate::rule::Group;
 use crate::source::Source;
@@ -25,6 +27,8 @@ pub(super) fn settle(diagnostics: &mut [Diagnostic], repositories: &Repositories
         let player = || players.entry(location).or_insert_with(|| repositories.player_of(location)).clone();
         let reason = if let Some(script) = substituter(diagnostic, &file.source, repositories) {
             format!("; unless `envsubst` in `{script}` fills it in")
+        } else if is_of_form && file.source.text.contains(CUT_OUT) {
+            format!("; `{CUT_OUT}` says that this is a copy from which something was cut")
         } else if diagnostic.built.is_some() {
             continue;
         } else if let Some(program) = is_of_form.then(filler).flatten() {

@@ -50,7 +50,7 @@ impl Effect {
             Self::Patch(words) => {
                 diagnostic.object.as_ref().is_some_and(|it| words.contains(&it.kind) && words.contains(&it.name))
             }
-            Self::Budgets | Self::NoBudgets => diagnostic.rule.id == "missing-pdb",
+            Self::Budgets | Self::NoBudgets => diagnostic.rule.id == "missing-pdb" || writes("PodDisruptionBudget"),
         }
     }
 }
