@@ -9,16 +9,18 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
             continue;
         };
         let (title, other, rightful) = (service.title(), stranger.workload.title(), stranger.rightful.title());
+        let is_rival =
+            stranger.why == Strangeness::Job && cluster.is_rival(stranger.workload, stranger.rightful, service);
         let finding = match (stranger.why, &stranger.target) {
+            _ if is_rival => Finding::at(
+                selector.place(),
+                format!("{title} also sends the traffic of {rightful} to {other}, which runs another program"),
+            ),
             (Strangeness::Job, _) => {
                 let work = if stranger.workload.is_job() { "has other work to do and ends" } else { "is its worker" };
                 let message = format!("{title} also sends the traffic of {rightful} to {other}, which {work}");
                 Finding::at(selector.place(), message)
             }
-            (Strangeness::Program, _) => Finding::at(
-                selector.place(),
-                format!("{title} also sends the traffic of {rightful} to {other}, which runs another program"),
-            ),
             (Strangeness::NoPort, PortRef::Number(port)) => Finding::at(
                 selector.place(),
                 format!("{title} also sends the traffic of {rightful} to {other}, which does not declare port {port}"),
@@ -37,7 +39,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
             Some((key, value)) => {
                 let add = format!("add `{key}: {value}` to the selector");
                 // Clients may count on what the other program answers.
-let repair = selector.labels.block.as_ref().filter(|_| stranger.why != Strangeness::Program)
+let repair = selector.labels.block.as_ref().filter(|_| !is_rival)
                     .map(|block| Repair::risky(add.as_str()).set(block.span, &[key], value));
                 finding.help(format!("{add}, which only the right pods have")).repair(repair)
             }
@@ -61,11 +63,7 @@ let repair = selector.labels.block.as_ref().filter(|_| stranger.why != Strangene
                 .because(stranger.port.place.place(), "the port")
                 .because(
                     stranger.workload.object.title(),
-                    if stranger.why == Strangeness::NoPort {
-                        "it does not have the port"
-                    } else {
-                        "it has the port, too"
-                    },
+                    if stranger.why == Strangeness::Job { "it has the port, too" } else { "it does not have the port" },
                 )
                 .because(stranger.rightful.object.title(), "this one is meant")
                 .about(service.subject()),

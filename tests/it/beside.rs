@@ -939,9 +939,9 @@ fn a_missing_file_outside_of_a_kustomization_would_be_refused_too() {
 
 #[test]
 fn nobody_builds_a_copy_from_which_secrets_were_cut() {
-    for (value, severity) in [("***REMOVED***", "info"), ("*port", "error")] {
-        let service = SERVICE.replace("8080", value);
-        let files = [("kustomization.yaml", "resources: [service.yaml]\n"), ("service.yaml", &service)];
+    for (name, severity) in [("***REMOVED***", "info"), ("ebb", "error")] {
+        let recipe = format!("resources: [service.yaml, web-{name}.yaml]\n");
+        let files = [("kustomization.yaml", &*recipe), ("service.yaml", SERVICE)];
         assert_eq!(first_finding("kustomization-refused", &files)["severity"], severity);
     }
 }

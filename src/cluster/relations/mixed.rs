@@ -25,10 +25,8 @@ pub struct Stranger<'c> {
 pub enum Strangeness {
     /// It has no such port.
     NoPort,
-    /// It has the port, but other work to do: it is a Job, or a worker.
+    /// It has the port, but other work to do: it is a Job, a worker, or another application.
     Job,
-    /// It has the port, but runs another program, for which there is another Service.
-    Program,
 }
 
 /// Among how many workloads behind a Service the server of a worker is looked for.
@@ -57,7 +55,7 @@ impl Cluster<'_> {
             let is_rival =
                 |it: &&WorkloadRef<'c>| answers(it) && answers(&&first) && self.is_rival(**it, first, service);
             if let Some(&workload) = workloads.iter().take(FEW).skip(1).find(is_rival) {
-                return Some(Stranger { workload, rightful: first, port, target, why: Strangeness::Program });
+                return Some(Stranger { workload, rightful: first, port, target, why: Strangeness::Job });
             }
             let other = |workload: &&WorkloadRef<'c>| {
                 // What a probe asks is there, declared or not, and so is where a program is told to listen.
@@ -89,7 +87,7 @@ impl Cluster<'_> {
 
     /// Whether a workload behind the Service of another one is an application of its own: it has another image, a Service
     /// that is called after it, and neither the name nor a label of another version.
-    fn is_rival(&self, workload: WorkloadRef<'_>, meant: WorkloadRef<'_>, service: Of<'_, Service>) -> bool {
+    pub fn is_rival(&self, workload: WorkloadRef<'_>, meant: WorkloadRef<'_>, service: Of<'_, Service>) -> bool {
         const OF_ROLES: &[&str] = &["app.kubernetes.io/component", "component", "role", "tier"];
         const OF_VERSIONS: &[&str] =
             &["arm", "beta", "blue", "canary", "green", "legacy", "new", "next", "old", "preview", "stable"];
@@ -105,7 +103,7 @@ impl Cluster<'_> {
                 [workload, meant].map(|it| self.template_of(it).and_then(|pods| pods.labels.value(key)));
             own != theirs
         };
-        is_called_after(service, meant)
+        is_called_after(service, meant) && workload.is_long_running()
             && !["impl", "track", "variant"].iter().any(differs)
             // `orders-go` may be what follows `orders`.
             && (!own.starts_with(theirs) || OF_ROLES.iter().any(differs))
