@@ -39,8 +39,8 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
             Some((key, value)) => {
                 let add = format!("add `{key}: {value}` to the selector");
                 // Clients may count on what the other program answers.
-let repair = selector.labels.block.as_ref().filter(|_| !is_rival)
-                    .map(|block| Repair::risky(add.as_str()).set(block.span, &[key], value));
+                let block = selector.labels.block.as_ref().filter(|_| !is_rival);
+                let repair = block.map(|block| Repair::risky(add.as_str()).set(block.span, &[key], value));
                 finding.help(format!("{add}, which only the right pods have")).repair(repair)
             }
             None if stranger.workload.is_job() => finding.help(format!(

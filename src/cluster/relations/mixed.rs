@@ -103,7 +103,8 @@ impl Cluster<'_> {
                 [workload, meant].map(|it| self.template_of(it).and_then(|pods| pods.labels.value(key)));
             own != theirs
         };
-        is_called_after(service, meant) && workload.is_long_running()
+        is_called_after(service, meant)
+            && workload.is_long_running()
             && !["impl", "track", "variant"].iter().any(differs)
             // `orders-go` may be what follows `orders`.
             && (!own.starts_with(theirs) || OF_ROLES.iter().any(differs))

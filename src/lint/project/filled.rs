@@ -14,7 +14,7 @@ use crate::source::Source;
 /// Makes an info of each error in the form of a manifest that is filled in, and of all that is found in one for Podman. Only
 /// where there is something of that kind anybody looks for the program.
 pub(super) fn settle(diagnostics: &mut [Diagnostic], repositories: &Repositories, files: &[Option<&File>]) {
-    let (mut fillers, mut players) = (BTreeMap::new(), BTreeMap::new());
+    let (mut fillers, mut players, mut cut) = (BTreeMap::new(), BTreeMap::new(), BTreeMap::new());
     for diagnostic in diagnostics.iter_mut().filter(|it| it.severity > Severity::Info && !it.is_live) {
         let Some(file) = files.get(diagnostic.finding.span.source.0 as usize).copied().flatten() else { continue };
         let location = file.source.location();
@@ -25,9 +25,10 @@ pub(super) fn settle(diagnostics: &mut [Diagnostic], repositories: &Repositories
         let has_pod = file.objects.iter().any(|object| object.kind.value == "Pod");
         let filler = || fillers.entry(location).or_insert_with(|| repositories.filler_of(location)).clone();
         let player = || players.entry(location).or_insert_with(|| repositories.player_of(location)).clone();
+        let mut is_cut = || *cut.entry(location).or_insert_with(|| file.source.text.contains(CUT_OUT));
         let reason = if let Some(script) = substituter(diagnostic, &file.source, repositories) {
             format!("; unless `envsubst` in `{script}` fills it in")
-        } else if is_of_form && file.source.text.contains(CUT_OUT) {
+        } else if is_of_form && is_cut() {
             format!("; `{CUT_OUT}` says that this is a copy from which something was cut")
         } else if diagnostic.built.is_some() {
             continue;
