@@ -142,6 +142,11 @@ pub struct Remark {
 impl Remark {
     /// Whether the place is the key of a value that was set there.
     pub fn is_key(&self) -> bool {
-        self.message.starts_with("set by ")
+        self.key().is_some()
+    }
+
+    /// That key, with those above it: `api.replicaCount`.
+    pub(crate) fn key(&self) -> Option<&str> {
+        self.message.strip_prefix("set by `")?.strip_suffix('`')
     }
 }

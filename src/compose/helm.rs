@@ -25,6 +25,7 @@ mod printed;
 mod recipe;
 mod releases;
 mod remedies;
+mod required;
 mod scope;
 mod template;
 mod trace;
@@ -45,6 +46,7 @@ pub use place::{Chart, Dependency, Instance, TemplateFile, VALUES, ValuesFile, p
 pub use recipe::{is_deprecated, is_published, is_recipe, oldest_kubernetes};
 pub use releases::{Kept, Release, Start, ValuesFrom, Way, kept, only, orders_charts, releases};
 pub use remedies::{Remedy, Wish, apart, remedies};
+pub use required::with_placeholders;
 pub use values::together;
 
 /// The name that Helm gives a release where nobody names one.

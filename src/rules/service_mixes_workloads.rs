@@ -36,6 +36,9 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
             _ if cluster.answers_another_port(service, &stranger) => finding.help(
                 "give the ports of the pods names, and write these as `targetPort`: each then leads to its own pods",
             ),
+            Some((key, value)) if !is_rival && cluster.may_answer(&stranger) => finding.help(format!(
+                "unless {other} answers the same requests, add `{key}: {value}` to the selector"
+            )),
             Some((key, value)) => {
                 let add = format!("add `{key}: {value}` to the selector");
                 // Clients may count on what the other program answers.

@@ -83,9 +83,12 @@ fn others_of_a_loop_keep_their_replicas() {
 #[test]
 fn help_speaks_of_the_values_that_decide() {
     let Some((chart, write)) = begin_chart("") else { return };
-    write("values.yaml", "pods: 1\nstrategy: {type: Recreate, rollingUpdate: {maxSurge: 1}}\n");
+    write("values.yaml", "pods: 1\n");
     write("templates/web.yaml", &WEB.replace("replicas: 3", "replicas: {{ .Values.pods }}"));
     advises(&chart, "single-replica", "set `pods: 2`");
+    write("values.yaml", "api: {pods: 1}\nstrategy: {type: Recreate, rollingUpdate: {maxSurge: 1}}\n");
+    write("templates/web.yaml", &WEB.replace("replicas: 3", "replicas: {{ .Values.api.pods }}"));
+    advises(&chart, "single-replica", "below `api` set `pods: 2`");
     write("templates/budget.yaml", &format!("{BUDGET_OF_WEB}  maxUnavailable: {{{{ .Values.spare }}}}\n"));
     advises(&chart, "pdb-no-budget", "set the value");
     write("templates/web.yaml", &WEB.replace("replicas: 3", "strategy: {{- toYaml .Values.strategy | nindent 4 }}"));

@@ -388,6 +388,16 @@ fn a_secret_that_wants_a_value_hides_no_other_object() {
 }
 
 #[test]
+fn a_required_tag_hides_no_object() {
+    let Some((project, write)) = begin_chart("") else { return };
+    write("templates/web.yaml", &WEB.replace("web:1", "web:{{ required \"set the tag\" .Values.tag }}"));
+    let report = report(project.path(), &["--isolated", "--select", "missing-prestop-delay"]);
+    assert_eq!(found(&report), "templates/web.yaml:9 missing-prestop-delay\n");
+    assert!(report["summary"]["incomplete"].to_string().contains("set the tag"));
+    assert_eq!(diff(project.path(), "missing-prestop-delay"), "");
+}
+
+#[test]
 fn a_chart_in_another_one_counts_as_that_one_has_it() {
     let Some((project, write)) = begin_chart("web") else { return };
     write("web/templates/web.yaml", &web_with(HOOK));

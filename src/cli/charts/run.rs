@@ -112,17 +112,20 @@ impl Run<'_> {
         Ok((rendering, lasts))
     }
 
-    /// What can be had of a chart that Helm refuses: its own objects, if all that it lacks are other charts, or secrets.
+    /// What can be had of a chart that Helm refuses: its own objects, if all that it lacks are other charts, secrets, or
+    /// values that no rule reads.
     fn make_in_part(&self, name: &str, refusal: &Refusal) -> Option<(Rendering, bool)> {
         let (nothing, lasts) = self.refused(name, refusal)?;
         let Refusal::Said(said) = refusal else { return Some((nothing, lasts)) };
         let absent: BTreeSet<&str> = absent_in(said).iter().flat_map(|all| all.split(',')).map(str::trim).collect();
         let templates = self.layout.templates.iter().cloned().zip(self.templates(self.layout));
         let (secrets, others): (Vec<_>, Vec<_>) = templates.partition(|(_, text)| helm::only_has_secrets(text));
+        let filled = others.iter().filter_map(|(file, text)| Some((file.clone(), helm::with_placeholders(text)?)));
+        let changed: Vec<_> = secrets.into_iter().map(|(file, _)| (file, String::new())).chain(filled).collect();
         let others: Vec<String> = others.into_iter().map(|(_, text)| text).collect();
-        let layout = self.layout.without(&absent, &others).filter(|_| !absent.is_empty() || !secrets.is_empty());
+        let layout = self.layout.without(&absent, &others).filter(|_| !absent.is_empty() || !changed.is_empty());
         let Some(layout) = layout else { return Some((nothing, lasts)) };
-        let texts = self.texts.with(secrets.into_iter().map(|(file, _)| (file, String::new())));
+        let texts = self.texts.with(changed);
         match (Run { layout: &layout, texts: &texts, config: self.config.clone(), ..*self }).make(name) {
             Ok((own, lasts)) if !own.text.is_empty() => Some((Rendering { open: nothing.open, ..own }, lasts)),
             Ok(_) | Err(Refusal::Said(_)) => Some((nothing, lasts)),

@@ -40,7 +40,8 @@ impl Cluster<'_> {
     }
 
     /// Whether a container is one of several brokers of which all but one wait, and fail a probe meanwhile.
-    /// Source: ibm-messaging/mq-helm#42; <https://activemq.apache.org/shared-file-system-master-slave>
+    /// Source: ibm-messaging/mq-helm#42; <https://activemq.apache.org/shared-file-system-master-slave>,
+    /// <https://activemq.apache.org/jdbc-master-slave>
     fn stands_by(&self, container: ContainerRef<'_>, probe: &Probe) -> bool {
         let waits = match probe.action.as_ref().map(|action| &action.value) {
             Some(Action::Exec { command }) => {
@@ -48,7 +49,8 @@ impl Cluster<'_> {
             }
             Some(Action::TcpSocket { .. }) => {
                 container.image().is_some_and(|image| Image::parse(image).name.starts_with("activemq"))
-                    && self.template_of(container.workload).is_some_and(|it| !it.spec.claims.is_empty())
+                    && (self.template_of(container.workload).is_some_and(|it| !it.spec.claims.is_empty())
+                        || container.env.iter().any(|it| it.name.contains("JDBC")))
             }
             _ => false,
         };

@@ -116,6 +116,11 @@ impl Cluster<'_> {
             && self.services_of(workload).take(FEW).any(|other| is_called_after(other, workload))
     }
 
+    /// Whether a stranger listens at the port all the same, as a probe of it shows: it may be a server of another make.
+    pub fn may_answer(&self, stranger: &Stranger<'_>) -> bool {
+        stranger.workload.is_long_running() && self.containers(stranger.workload).any(|it| probes(it, &stranger.target))
+    }
+
     /// Whether a stranger at one port of a Service is the one who answers at another.
     pub fn answers_another_port(&self, service: Of<'_, Service>, stranger: &Stranger<'_>) -> bool {
         let has = |workload, port| self.containers(workload).any(|container| declares(container, port));

@@ -3,9 +3,8 @@
 use crate::cluster::{Cluster, Process};
 use crate::repair::Repair;
 
-/// What `exec` is not to be written in front of: a shell would stay process 1 as well, and a last request may only tell
-/// somebody that the server has ended.
-const NO_SERVERS: &[&str] = &["ash", "bash", "curl", "dash", "sh", "wget", "zsh"];
+/// Behind `exec` these would stay process 1 as well.
+const SHELLS: &[&str] = &["ash", "bash", "dash", "sh", "zsh"];
 
 /// What only a shell can run. Behind `exec` it is looked for as a file, and the container ends.
 const BUILTINS: &[&str] = &["builtin", "command", "eval", "read", "time"];
@@ -25,7 +24,8 @@ impl Process<'_> {
     /// The shell's script with `exec` before its last command, where that is simple.
     pub fn hand_over(&self) -> Option<Repair> {
         let program = self.entry.command.first().filter(|_| self.entry.shell.is_some() && self.starter.is_none())?;
-        if NO_SERVERS.contains(&program.rsplit('/').next().unwrap_or(program)) || BUILTINS.contains(&program.as_str()) {
+        let is_shell = SHELLS.contains(&program.rsplit('/').next().unwrap_or(program));
+        if is_shell || self.is_client() || BUILTINS.contains(&program.as_str()) {
             return None;
         }
         // The shell's name and `-c` may be in `command`, and the script in `args`.

@@ -127,7 +127,7 @@ impl Cluster<'_> {
             // With the old pod gone, the new one would still wait for the node of the other.
             let beside = |other: WorkloadRef<'_>| {
                 format!(
-                    "{} mounts it, too, so that `Recreate` would not free it: give each a claim of its own, or keep both on one node by a required `podAffinity` to a label that the pods of both have",
+                    "{} mounts it, too, so that `Recreate` would not free it: keep both on one node by a required `podAffinity` to a label that the pods of both have, move the files to a `ReadWriteMany` claim, or, if they share none, give each a claim of its own",
                     other.title()
                 )
             };

@@ -99,6 +99,10 @@ impl Merge<'_> {
                             let kind = if is_slip || is_missing() { problem.kind } else { ProblemKind::LeftOver };
                             help(Problem { kind, ..problem }, step)
                         }
+                        None if MAKERS.contains(&kind) && writes_selector(patch) => help(
+                            problem,
+                            format!("did you mean `{near}`? Its selector cannot be changed once it exists"),
+                        ),
                         None => help(problem, format!("did you mean `{near}`?")),
                     }
                 }
@@ -123,6 +127,15 @@ pub(super) fn of_other_kind<'o, 's>(objects: &'o [Object<'s>], kind: &str, name:
 /// Whether an item of `patches` names an object.
 fn is_for(item: &Node<'_>, name: &str) -> bool {
     field(item, "target").is_some_and(|target| format::text(target, "name") == Some(name))
+}
+
+/// Whether a patch writes to `spec.selector`.
+fn writes_selector(patch: &Patch<'_>) -> bool {
+    let is_there = |it: &Node<'_>| format::text(it, "path").is_some_and(|path| path.starts_with("/spec/selector"));
+    match patch {
+        Patch::Operations(operations) => operations.items().iter().any(is_there),
+        Patch::Merge(pieces) => pieces.iter().any(|it| it.get("spec").and_then(|spec| spec.get("selector")).is_some()),
+    }
 }
 
 /// Whether a patch could be applied to an object.

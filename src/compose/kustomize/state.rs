@@ -260,6 +260,8 @@ fn brought_again(entry: &Node<'_>, base: &State<'_>, again: &[(Object<'_>, First
     } else if object.is_made_like(&first.object) {
         "if one is to override the other, move its generator into this file, with `behavior: merge`; else give it another \
          name"
+    } else if object.kind() == "Namespace" {
+        "keep one of them, with the labels and annotations of both"
     } else {
         "give one of them another name, or keep one and change it with a patch: they differ"
     };

@@ -57,9 +57,12 @@ impl Carrier<'_> {
     /// Help that sets the field at a place, with the key that the values have for it: `replicaCount: 2`.
     fn by_key(&self, help: &str, place: Span) -> Option<String> {
         let (field, value) = self.text().get(place.start as usize..place.end as usize)?.split_once(": ")?;
-        let (key, set) = self.written(self.remarks(place).find(|it| it.is_key())?.place)?.split_once(": ")?;
+        let remark = self.remarks(place).find(|it| it.is_key())?;
+        let (key, set) = self.written(remark.place)?.split_once(": ")?;
+        let above = remark.key()?.strip_suffix(key).and_then(|above| above.strip_suffix('.'));
+        let step = above.map_or_else(|| format!("set `{key}: "), |above| format!("below `{above}` set `{key}: "));
         // Argo CD and helmfile have a single value behind `value`, whatever its key is.
-        (set == value && key != "value").then(|| help.replacen(&format!("set `{field}: "), &format!("set `{key}: "), 1))
+        (set == value && key != "value").then(|| help.replacen(&format!("set `{field}: "), &step, 1))
     }
 
     /// What to do where the help names something of another object that an expression prints: with other values, in another
