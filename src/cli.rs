@@ -136,7 +136,7 @@ fn check(options: &Check) -> Result<Exit, Failure> {
     let around = if names { Around::of(&files, &left_out, !options.isolated) } else { Around::default() };
     let fields = if names || options.targets.have(Format::shows_fields) { Fields::Named } else { Fields::Unnamed };
     let reach = news.reach();
-    let asked = news.asked(&files);
+    let (asked, changed) = (news.asked(&files), news.changed());
     let shows_fixes = options.fix || options.diff || options.targets.have(Format::shows_fixes);
     let (idle, known, failure) = (RefCell::new(Vec::new()), OnceCell::new(), RefCell::new(None));
     // Whoever compares, or has changed what is read, works here.
@@ -156,6 +156,7 @@ fn check(options: &Check) -> Result<Exit, Failure> {
             calls: &calls,
             renderings: charts.renderings(),
             asked: asked.as_ref(),
+            worked_on: &changed,
             ends_soon: !edits,
             ..Surroundings::default()
         };
@@ -175,7 +176,8 @@ fn check(options: &Check) -> Result<Exit, Failure> {
         if news.has_to_compare(&checked, &files, !idle.borrow().is_empty()) {
             known.get_or_init(|| {
                 let (found, settings, left_out, options_say) = (&found, &settings, &left_out, &options_say);
-                let (renderings, asked) = (&charts.renderings(), asked.as_ref());
+                let asked = asked.as_ref().map(|asked| news::with_findings(asked, &checked, &files));
+                let (charts, asked) = (&charts, asked.as_ref());
                 let (repositories, scripts) = (&repositories, &scripts);
                 let before = Before {
                     options,
@@ -183,7 +185,7 @@ fn check(options: &Check) -> Result<Exit, Failure> {
                     found,
                     settings,
                     left_out,
-                    renderings,
+                    charts,
                     repositories,
                     scripts,
                     asked,

@@ -115,6 +115,8 @@ pub struct Cluster<'o> {
     relations: Relations,
     /// Whether there are more objects than these.
     is_open: bool,
+    /// Whether that changes none of these.
+    is_only_added_to: bool,
     /// The workloads whose number of replicas an apply leaves as it is.
     left_scales: HashSet<u32>,
     /// Those that a comment wants to have one pod, in the files that they were built from.
@@ -332,13 +334,14 @@ impl<'o> Cluster<'o> {
             relations,
             left_scales: HashSet::default(),
             is_open: false,
+            is_only_added_to: false,
             said_sole: HashSet::default(),
         }
     }
 
     /// Says that there are more objects than these, of which nothing is known: what is not here may be among them.
-    pub(crate) fn expect_more(&mut self) {
-        self.is_open = true;
+    pub(crate) fn expect_more(&mut self, is_only_added_to: bool) {
+        (self.is_open, self.is_only_added_to) = (true, is_only_added_to);
     }
 
     /// Says that Helm has made all of this of a chart.

@@ -101,12 +101,19 @@ pub struct Open {
     pub is_data: bool,
     /// Whether it can bring nothing but Secrets or definitions of kinds, as it is called.
     pub is_inert: bool,
+    /// Whether it changes none of the objects that are known: a dependency, but not a patch or a value.
+    pub only_adds: bool,
 }
 
 impl Open {
     /// Something that may bring any object.
     pub fn new(place: Span, needs: impl Into<String>) -> Self {
-        Self { place, needs: needs.into(), is_data: false, is_inert: false }
+        Self { place, needs: needs.into(), is_data: false, is_inert: false, only_adds: false }
+    }
+
+    /// The same, where it changes no other object.
+    pub(crate) fn adding(place: Span, needs: impl Into<String>) -> Self {
+        Self { only_adds: true, ..Self::new(place, needs) }
     }
 }
 

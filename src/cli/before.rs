@@ -8,10 +8,10 @@ use std::sync::Arc;
 
 use super::args::Check;
 use super::baseline::{Around, Baselines};
+use super::charts::Rendered;
 use super::discover::{Found, Input, Origin, is_named_like_a_manifest, look};
 use super::exit::Failure;
 use super::git::Difference;
-use super::origins::CHART;
 use super::paths::shown;
 use super::progress::Progress;
 use super::read::{self, Texts};
@@ -20,7 +20,6 @@ use super::written::Scripts;
 use super::{exemptions, settings};
 use crate::baseline::Baseline;
 use crate::cluster::Repositories;
-use crate::compose::Rendering;
 use crate::config::{Override, Settings, is_config};
 use crate::join::Join;
 use crate::lint::{Fields, File, Project, Reach, Surroundings, Worlds};
@@ -35,7 +34,7 @@ pub(super) struct Before<'r> {
     /// Files that the configuration of today leaves out.
     pub(super) left_out: &'r [Input],
     /// The charts of today.
-    pub(super) renderings: &'r [Rendering],
+    pub(super) charts: &'r Rendered<'r>,
     /// What lies beside the manifests today.
     pub(super) repositories: &'r Repositories,
     pub(super) scripts: &'r Arc<Scripts>,
@@ -57,7 +56,10 @@ impl Before<'_> {
     ) -> Result<Baseline, Failure> {
         let options = self.options;
         let baselines: BTreeSet<String> = self.baseline_files();
-        let matters = |file: &str| is_named_like_a_manifest(Path::new(file)) || baselines.contains(file);
+        let of_charts = self.charts.files();
+        let matters = |file: &str| {
+            is_named_like_a_manifest(Path::new(file)) || of_charts.contains(Path::new(file)) || baselines.contains(file)
+        };
         let texts = difference.before(matters).map_err(|error| {
             Failure::new(format!("could not read what files were before: {error}"))
                 .help("a clone without all objects has to fetch them first")
@@ -75,7 +77,11 @@ impl Before<'_> {
         let (changed, mut then): (Vec<&File>, Vec<&File>) =
             files.iter().partition(|file| difference.has(file.source().location()));
         let ids = changed.iter().map(|file| (file.source().location(), file.id())).collect();
-        let old = self.old_files(difference, &ids, files.len(), &texts, &settings);
+        let mut old = self.old_files(difference, &ids, files.len(), &texts, &settings);
+        for file in old.iter_mut().filter(|file| of_charts.contains(Path::new(file.source().location()))) {
+            let text = texts.get(file.source().location());
+            text.into_iter().for_each(|text| file.keep_text(String::from_utf8_lossy(text).into_owned()));
+        }
         then.retain(|file| settings.includes(file.source().location()));
         then.extend(&old);
         then.sort_by(|a, b| a.source().path.cmp(&b.source().path));
@@ -83,12 +89,13 @@ impl Before<'_> {
         let withheld = Withheld::beside(Arc::clone(self.scripts));
         let beyond = |path: &str| look(&self.found.folders, &withheld, path);
         let calls = |folder: &str| withheld.calls(Path::new(folder));
-        let renderings = self.unchanged(difference, files);
+        let renderings = self.charts.before(&then, &settings, difference, &texts);
         let surroundings = Surroundings {
             around: &beyond,
             calls: &calls,
             renderings,
             asked: self.asked,
+            worked_on: &difference.files().collect::<Vec<_>>(),
             ends_soon: true,
             ..Surroundings::default()
         };
@@ -116,20 +123,6 @@ impl Before<'_> {
             known.extend(Baseline::beside(&idle, &Sources::from(settings.sources()), &difference.root));
         }
         Ok(known)
-    }
-
-    /// The charts in whose folders and values nothing differs: they came out as they do now. To render another one it would
-    /// have to be checked out, so that all findings in it count as new.
-    fn unchanged(&self, difference: &Difference, files: &[File]) -> Vec<Rendering> {
-        let is_unchanged = |rendering: &&Rendering| {
-            let inputs = rendering.inputs.iter().filter_map(|id| files.get(id.0 as usize));
-            let inputs: BTreeSet<&str> = inputs.map(|file| file.source().location()).collect();
-            let folder = inputs.iter().find_map(|file| file.strip_suffix(CHART));
-            let takes_part =
-                |file: &str| inputs.contains(file) || folder.is_some_and(|folder| file.starts_with(folder));
-            !difference.files().any(takes_part)
-        };
-        self.renderings.iter().filter(is_unchanged).cloned().collect()
     }
 
     fn baseline_files(&self) -> BTreeSet<String> {

@@ -9,6 +9,7 @@ mod layout;
 pub(super) mod lines;
 mod outside;
 mod packed;
+mod past;
 mod run;
 mod texts;
 

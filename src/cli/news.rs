@@ -88,6 +88,11 @@ impl News {
         if self.is_hook() { Reach::Everywhere } else { Reach::Given }
     }
 
+    /// The files that differ.
+    pub(super) fn changed(&self) -> Vec<&str> {
+        self.difference.iter().flat_map(Difference::files).collect()
+    }
+
     /// The files that a run is about, unless these are all: those to report in, and those that differ. What a configuration
     /// says may matter for any.
     pub(super) fn asked(&self, files: &[File]) -> Option<BTreeSet<String>> {
@@ -100,7 +105,7 @@ impl News {
             return None;
         }
         let given = files.iter().filter(is_given).map(|file| file.source().location().to_owned());
-        let changed = self.difference.iter().flat_map(Difference::files).map(str::to_owned);
+        let changed = self.changed().into_iter().map(str::to_owned);
         Some(given.chain(changed).chain(self.given.iter().flatten().cloned()).collect())
     }
 
@@ -182,6 +187,13 @@ impl News {
         report.diagnostics = told;
         report.sort();
     }
+}
+
+/// What to ask about the past: a new overlay was not there, but the base was, in which its findings are.
+pub(super) fn with_findings(asked: &BTreeSet<String>, checked: &Checked, files: &[File]) -> BTreeSet<String> {
+    let built = checked.diagnostics.iter().filter(|it| it.built.is_some());
+    let found = built.filter_map(|it| files.get(it.finding.span.source.0 as usize));
+    found.map(|file| file.source().location().to_owned()).chain(asked.iter().cloned()).collect()
 }
 
 /// Whether pre-commit gives a file to the hooks, which ask for YAML and JSON.

@@ -3,6 +3,7 @@
 use std::ops::Deref;
 use std::sync::OnceLock;
 
+use super::platform::data::{PODLESS_KINDS, holds};
 use super::relations::scope::ByFolder;
 use super::{Cluster, ContainerRef, Distance, Of, WorkloadRef, relations};
 use crate::finding::Subject;
@@ -196,7 +197,7 @@ impl Cluster<'_> {
     /// Whether everything that an object's selector could match here is known: no placeholder is in the way, and no
     /// match lies out of reach.
     pub fn selection_is_certain(&self, id: u32) -> bool {
-        !self.is_open && self.relations.is_certain(id)
+        (!self.is_open || self.is_only_added_to && self.names_own_pods(id)) && self.relations.is_certain(id)
     }
 
     /// The autoscalers of a workload.
@@ -316,9 +317,9 @@ impl Cluster<'_> {
     /// A custom resource near an object: its operator may make pods, Services or budgets that no manifest shows.
     pub fn custom_resource_near(&self, object: &Object) -> Option<&Object> {
         let near = self.near(object, &self.custom_by_folder, &self.relations.custom);
-        near.into_iter()
-            .filter_map(|id| self.objects.get(id as usize).map(Deref::deref))
-            .find(|custom| self.distance(custom, object) <= Distance::Folder)
+        near.into_iter().filter_map(|id| self.objects.get(id as usize).map(Deref::deref)).find(|custom| {
+            self.distance(custom, object) <= Distance::Folder && !holds(&PODLESS_KINDS, &custom.kind.value)
+        })
     }
 
     /// The pods that a workload makes; those of the referenced workload for a Rollout with `workloadRef`.

@@ -136,7 +136,8 @@ impl Project<'_> {
             project.cluster.look_beside(Beside { repositories, locations, images });
         }
         if alike.iter().any(|world| world.may_have_more()) {
-            project.cluster.expect_more();
+            let mut open = alike.iter().flat_map(|world| &world.rendering.open);
+            project.cluster.expect_more(open.all(|it| it.only_adds || it.is_data || it.is_inert));
         }
         if first.rendering.is_chart {
             project.cluster.come_from_chart();

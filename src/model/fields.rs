@@ -117,7 +117,7 @@ pub(super) static OBJECT_META: Mapping = Mapping::new(
     &["annotations", "clusterName", "creationTimestamp", "deletionGracePeriodSeconds", "deletionTimestamp",
         "finalizers", "generateName", "generation", "labels", "managedFields", "name", "namespace",
         "ownerReferences", "resourceVersion", "selfLink", "uid"],
-    &[],
+    &[(&BLOCKS_OF_OBJECT, "the place beside `metadata`")],
 );
 pub(super) static LABEL_SELECTOR: Mapping = Mapping::new(
     &["matchExpressions", "matchLabels"],
@@ -127,7 +127,7 @@ pub(super) static LABEL_REQUIREMENT: Mapping = Mapping::new(&["key", "operator",
 pub(super) static DEPLOYMENT: Mapping = Mapping::new(
     &["minReadySeconds", "paused", "progressDeadlineSeconds", "replicas", "revisionHistoryLimit", "rollbackTo",
         "selector", "strategy", "template"],
-    &[(&POD_SPEC, "`template.spec`"), (&AFFINITY, "`template.spec.affinity`")],
+    &[(&POD_TEMPLATE, "`template`"), (&POD_SPEC, "`template.spec`"), (&AFFINITY, "`template.spec.affinity`")],
 )
 .without(&[
     ("podManagementPolicy", ONLY_STATEFUL_SETS),
@@ -144,7 +144,7 @@ pub(super) static DEPLOYMENT_ROLLING: Mapping = Mapping::new(
 pub(super) static STATEFUL_SET: Mapping = Mapping::new(
     &["minReadySeconds", "ordinals", "persistentVolumeClaimRetentionPolicy", "podManagementPolicy", "replicas",
         "revisionHistoryLimit", "selector", "serviceName", "template", "updateStrategy", "volumeClaimTemplates"],
-    &[(&POD_SPEC, "`template.spec`"), (&AFFINITY, "`template.spec.affinity`")],
+    &[(&POD_TEMPLATE, "`template`"), (&POD_SPEC, "`template.spec`"), (&AFFINITY, "`template.spec.affinity`")],
 )
 .without(&[("maxSurge", NEVER_SURGES), ("paused", ONLY_DEPLOYMENTS), ("progressDeadlineSeconds", ONLY_DEPLOYMENTS)])
 .requiring(&["selector", "template"]);
@@ -157,7 +157,7 @@ pub(super) static STATEFUL_SET_ROLLING: Mapping = Mapping::new(
 .without(&[("maxSurge", NEVER_SURGES)]);
 pub(super) static DAEMON_SET: Mapping = Mapping::new(
     &["minReadySeconds", "revisionHistoryLimit", "selector", "template", "templateGeneration", "updateStrategy"],
-    &[(&POD_SPEC, "`template.spec`")],
+    &[(&POD_TEMPLATE, "`template`"), (&POD_SPEC, "`template.spec`")],
 )
 .without(&[
     ("paused", ONLY_DEPLOYMENTS),
@@ -176,25 +176,25 @@ pub(super) static DAEMON_SET_ROLLING: Mapping = Mapping::new(
 .without(&[("partition", ONLY_STATEFUL_SETS)]);
 pub(super) static REPLICA_SET: Mapping = Mapping::new(
     &["minReadySeconds", "replicas", "selector", "template"],
-    &[(&POD_SPEC, "`template.spec`")],
+    &[(&POD_TEMPLATE, "`template`"), (&POD_SPEC, "`template.spec`")],
 )
 .requiring(&["selector", "template"]);
 pub(super) static REPLICATION_CONTROLLER: Mapping = Mapping::new(
     &["minReadySeconds", "replicas", "selector", "template"],
-    &[(&POD_SPEC, "`template.spec`")],
+    &[(&POD_TEMPLATE, "`template`"), (&POD_SPEC, "`template.spec`")],
 )
 .requiring(&["template"]);
 pub(super) static JOB: Mapping = Mapping::new(
     &["activeDeadlineSeconds", "backoffLimit", "backoffLimitPerIndex", "completionMode", "completions", "managedBy",
         "manualSelector", "maxFailedIndexes", "parallelism", "podFailurePolicy", "podReplacementPolicy",
         "scheduling", "selector", "successPolicy", "suspend", "template", "ttlSecondsAfterFinished"],
-    &[(&POD_SPEC, "`template.spec`")],
+    &[(&POD_TEMPLATE, "`template`"), (&POD_SPEC, "`template.spec`")],
 )
 .requiring(&["template"]);
 pub(super) static CRON_JOB: Mapping = Mapping::new(
     &["concurrencyPolicy", "failedJobsHistoryLimit", "jobTemplate", "schedule", "startingDeadlineSeconds",
         "successfulJobsHistoryLimit", "suspend", "timeZone"],
-    &[(&JOB, "`jobTemplate.spec`"), (&POD_SPEC, "`jobTemplate.spec.template.spec`")],
+    &[(&JOB_TEMPLATE, "`jobTemplate`"), (&JOB, "`jobTemplate.spec`"), (&POD_SPEC, "`jobTemplate.spec.template.spec`")],
 )
 .requiring(&["jobTemplate", "schedule"]);
 pub(super) static JOB_TEMPLATE: Mapping = Mapping::new(
@@ -227,7 +227,8 @@ pub(super) static CONTAINER: Mapping = Mapping::new(
         "volumeDevices", "volumeMounts", "workingDir"],
     &[(&LIFECYCLE, "`lifecycle`"), (&POD_SPEC, "`spec` of the pod"),
         (&OF_WORKLOAD, MAKER),
-        (&OF_UPDATES, MAKER)],
+        (&OF_UPDATES, MAKER),
+        (&PROBE, "the probe that it is for")],
 )
 .requiring(&["image", "name"]);
 pub(super) static RESOURCES: Mapping = Mapping::new(
@@ -362,7 +363,7 @@ pub(super) static AUTOSCALER: Mapping = Mapping::new(
     &[],
 )
 .requiring(&["maxReplicas", "scaleTargetRef"]);
-pub(super) static SCALE_TARGET: Mapping = Mapping::new(&["apiVersion", "kind", "name"], &[])
+pub(super) static SCALE_TARGET: Mapping = Mapping::new(&["apiVersion", "kind", "name"], &[(&AUTOSCALER, "`spec`")])
     .requiring(&["kind", "name"]);
 pub(super) static CLAIM: Mapping = Mapping::new(
     &["accessModes", "dataSource", "dataSourceRef", "resources", "selector", "storageClassName",

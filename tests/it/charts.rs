@@ -32,7 +32,7 @@ pub(crate) fn report(folder: &Path, arguments: &[&str]) -> Value {
 }
 
 /// Findings with their places, and what a chart has to do with them.
-fn found(report: &Value) -> String {
+pub(crate) fn found(report: &Value) -> String {
     let place = |at: &Value| format!("{}:{}", at["file"].as_str().unwrap(), at["line"]);
     let mut found = String::new();
     for diagnostic in report["diagnostics"].as_array().unwrap() {

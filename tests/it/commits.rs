@@ -7,6 +7,7 @@ use std::process::Command;
 
 use tempfile::TempDir;
 
+use crate::charts::WEB;
 use crate::cli::{DEPLOYMENT, SERVICE, git, lameduck, outcome};
 use crate::support::{files_below, root};
 
@@ -240,4 +241,36 @@ fn without_a_path_a_folder_is_fixed_and_not_its_neighbours() {
     assert_ne!(fs::read_to_string(here.join("web.yaml")).unwrap(), text);
     run(&["--fix", "../team-b"]);
     assert_ne!(fs::read_to_string(folder.path().join("team-b/web.yaml")).unwrap(), text);
+}
+
+/// A base, and two overlays of which the README names one.
+fn overlays() -> TempDir {
+    let files = [
+        ("README.md", "    kubectl apply -k overlays/uat\n"),
+        ("base/kustomization.yaml", "resources: [web.yaml]\n"),
+        ("base/web.yaml", WEB),
+        ("overlays/prod/kustomization.yaml", "resources: [../../base]\n"),
+        ("overlays/uat/kustomization.yaml", "resources: [../../base]\n"),
+    ];
+    repository(&files.map(|(path, text)| (path.to_owned(), text.to_owned())))
+}
+
+#[test]
+fn a_new_overlay_makes_no_finding_of_its_base_new() {
+    let (folder, file) = (overlays(), "overlays/prod-eu/kustomization.yaml");
+    write(folder.path(), &[(file.to_owned(), "resources: [../../base]\n".to_owned())]);
+    git(folder.path(), &["add", "--all"]);
+    assert!(!findings(folder.path(), &[], false).0.is_empty());
+    assert_eq!(findings(folder.path(), &["--since", "HEAD", file], true).0, Names::new());
+}
+
+#[test]
+fn an_overlay_that_somebody_changes_is_not_left_behind() {
+    let (folder, file) = (overlays(), "overlays/prod/kustomization.yaml");
+    write(folder.path(), &[(file.to_owned(), "resources: [../../base, gone.yaml]\n".to_owned())]);
+    git(folder.path(), &["add", "--all"]);
+    for (args, in_hook) in [(&["--since", "HEAD"][..], false), (&[file], true)] {
+        let (found, _) = findings(folder.path(), args, in_hook);
+        assert!(found.iter().any(|it| it.ends_with("error[kustomization-refused]")), "{found:?}");
+    }
 }

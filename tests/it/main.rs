@@ -5,6 +5,7 @@
 mod applied;
 mod baseline;
 mod beside;
+mod chart_changes;
 mod chart_help;
 mod charts;
 mod cli;

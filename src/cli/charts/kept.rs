@@ -21,7 +21,7 @@ struct Kept {
     remarks: Vec<(u32, u32, Place, String)>,
     defaults: Vec<(u32, u32, Place, String)>,
     offers: Vec<(String, Place, Place, String)>,
-    open: Vec<(Place, String)>,
+    open: Vec<(Place, String, bool)>,
     inputs: Vec<usize>,
     orders: Vec<usize>,
     printed: (String, Vec<(Place, u32, u32)>),
@@ -48,7 +48,7 @@ pub(super) fn write(rendering: &Rendering, files: &[Option<SourceId>]) -> Option
         open: rendering
             .open
             .iter()
-            .map(|open| Some((place(open.place)?, open.needs.clone())))
+            .map(|open| Some((place(open.place)?, open.needs.clone(), open.only_adds)))
             .collect::<Option<_>>()?,
         inputs: numbers(&rendering.inputs)?,
         orders: numbers(&rendering.orders)?,
@@ -117,7 +117,11 @@ pub(super) fn read(bytes: &[u8], files: &[Option<SourceId>]) -> Option<Rendering
         remarks: kept.remarks.into_iter().map(remark).collect::<Option<_>>()?,
         defaults: kept.defaults.into_iter().map(remark).collect::<Option<_>>()?,
         offers: kept.offers.into_iter().map(offer).collect::<Option<_>>()?,
-        open: kept.open.into_iter().map(|(at, needs)| Some(Open::new(place(at)?, needs))).collect::<Option<_>>()?,
+        open: kept
+            .open
+            .into_iter()
+            .map(|(at, needs, only_adds)| Some(Open { only_adds, ..Open::new(place(at)?, needs) }))
+            .collect::<Option<_>>()?,
         printed,
         templates: &inputs - &orders,
         inputs,

@@ -1,5 +1,7 @@
 //! One rendering of a chart: from its files to a text with places.
 
+mod refused;
+
 use std::borrow::Cow;
 use std::collections::BTreeSet;
 use std::io;
@@ -24,7 +26,7 @@ use crate::finding::Severity;
 use crate::join::in_turn;
 use crate::lint::{self, Fields};
 use crate::report::ObjectName;
-use crate::source::{Role, Source, SourceId, Span, to_u32};
+use crate::source::{Role, Source, SourceId, Span};
 
 /// One rendering of a chart.
 pub(super) struct Run<'r> {
@@ -110,28 +112,6 @@ impl Run<'_> {
             rendering.templates.remove(&order);
         }
         Ok((rendering, lasts))
-    }
-
-    /// What can be had of a chart that Helm refuses: its own objects, if all that it lacks are other charts, secrets, or
-    /// values that no rule reads.
-    fn make_in_part(&self, name: &str, refusal: &Refusal) -> Option<(Rendering, bool)> {
-        let (nothing, lasts) = self.refused(name, refusal)?;
-        let Refusal::Said(said) = refusal else { return Some((nothing, lasts)) };
-        let absent: BTreeSet<&str> = absent_in(said).iter().flat_map(|all| all.split(',')).map(str::trim).collect();
-        let templates = self.layout.templates.iter().cloned().zip(self.templates(self.layout));
-        let (secrets, others): (Vec<_>, Vec<_>) = templates.partition(|(_, text)| helm::only_has_secrets(text));
-        let filled = others.iter().filter_map(|(file, text)| Some((file.clone(), helm::with_placeholders(text)?)));
-        let changed: Vec<_> = secrets.into_iter().map(|(file, _)| (file, String::new())).chain(filled).collect();
-        let others: Vec<String> = others.into_iter().map(|(_, text)| text).collect();
-        let layout = self.layout.without(&absent, &others).filter(|_| !absent.is_empty() || !changed.is_empty());
-        let Some(layout) = layout else { return Some((nothing, lasts)) };
-        let texts = self.texts.with(changed);
-        match (Run { layout: &layout, texts: &texts, config: self.config.clone(), ..*self }).make(name) {
-            Ok((own, lasts)) if !own.text.is_empty() => Some((Rendering { open: nothing.open, ..own }, lasts)),
-            Ok(_) | Err(Refusal::Said(_)) => Some((nothing, lasts)),
-            Err(Refusal::Stopped) => None,
-            Err(_) => Some((nothing, false)),
-        }
     }
 
     /// What Helm prints for it.
@@ -285,70 +265,6 @@ impl Run<'_> {
         }
         all.key()
     }
-
-    /// What Helm says is wrong, at its place if it names one, and whether it will say so again.
-    fn refused(&self, name: &str, refusal: &Refusal) -> Option<(Rendering, bool)> {
-        let (place, needs) = match refusal {
-            Refusal::Said(said) => self.locate(said),
-            Refusal::Late => (None, "less time: it did not end in 30 s".to_owned()),
-            Refusal::Long => (None, "less output: it printed more than 64 MB".to_owned()),
-            Refusal::NotStarted(error) => (None, format!("a Helm that starts: {error}")),
-            Refusal::Stopped => return None,
-        };
-        let lasts = place.is_some() || needs.starts_with(DEPENDENCIES);
-        Some((self.open(name, place, needs)?, lasts))
-    }
-
-    /// A rendering of nothing, which says what it lacks.
-    fn open(&self, name: &str, place: Option<Span>, needs: String) -> Option<Rendering> {
-        let recipe = || self.ids.get(&self.layout.folder.join(CHART)).map(|id| Span::new(*id, 0, 0));
-        let open = vec![Open::new(place.or_else(recipe)?, needs)];
-        Some(Rendering { name: name.to_owned(), is_chart: true, open, ..Rendering::default() })
-    }
-
-    /// The place in a sentence of Helm's, and what is needed.
-    fn locate(&self, said: &str) -> (Option<Span>, String) {
-        if let Some(missing) = absent_in(said) {
-            let folder = if self.layout.name.is_empty() { "." } else { &self.layout.name };
-            return (None, format!("{DEPENDENCIES} ({missing}): run `helm dependency build {folder}`"));
-        }
-        let Some((path, line, words)) = placed(said) else { return (None, said.to_owned()) };
-        let place = self.layout.file_of(path).and_then(|file| {
-            let text = self.texts.read(&file).ok()?;
-            let start = text.split_inclusive('\n').take(line.saturating_sub(1)).map(str::len).sum::<usize>();
-            Some(Span::new(*self.ids.get(&file)?, to_u32(start), to_u32(start)))
-        });
-        (place, words.to_owned())
-    }
-}
-
-const DEPENDENCIES: &str = "its dependencies";
-
-/// The charts that Helm misses, as it lists them.
-fn absent_in(said: &str) -> Option<&str> {
-    said.split_once("missing in charts/ directory: ").map(|(_, absent)| absent)
-}
-
-/// The template, the line and the words of a sentence of Helm's about a template, in one of its forms:
-///
-/// - `execution error at (web/templates/a.yaml:1:6): set host, please`
-/// - `template: web/templates/a.yaml:9:29: executing "web/templates/a.yaml" at <.Values.a.b>: nil pointer ...`
-/// - `parse error at (web/templates/a.yaml:3): unclosed action`
-/// - `YAML parse error on web/templates/a.yaml: error converting YAML to JSON: ...`
-fn placed(said: &str) -> Option<(&str, usize, &str)> {
-    if let Some((_, rest)) = said.split_once("YAML parse error on ") {
-        let (path, words) = rest.split_once(": ")?;
-        return Some((path, 1, words));
-    }
-    let (place, words) = if let Some((_, rest)) = said.split_once(" at (") {
-        rest.split_once("): ")?
-    } else {
-        said.split_once("template: ")?.1.split_once(": ")?
-    };
-    let mut parts = place.split(':');
-    let (path, line) = (parts.next()?, parts.next()?.parse().ok()?);
-    let words = words.strip_prefix("executing ").and_then(|rest| rest.split_once(" at ")).map_or(words, |(_, at)| at);
-    Some((path, line, words))
 }
 
 fn said(error: &std::io::Error) -> Refusal {
@@ -378,21 +294,4 @@ fn findings(text: &str, config: &Config) -> Vec<Range<u32>> {
     places.sort_by_key(|place| (place.start, place.end));
     places.dedup();
     places
-}
-
-#[cfg(test)]
-mod tests {
-    use super::placed;
-
-    #[test]
-    fn helm_names_the_place_of_an_error() {
-        let said = "execution error at (q/templates/a.yaml:1:6): set host, please";
-        assert_eq!(placed(said), Some(("q/templates/a.yaml", 1, "set host, please")));
-        let said = "template: q/templates/a.yaml:9:29: executing \"q/templates/a.yaml\" at <.Values.a.b>: nil pointer";
-        assert_eq!(placed(said), Some(("q/templates/a.yaml", 9, "<.Values.a.b>: nil pointer")));
-        assert_eq!(placed("parse error at (q/templates/a.yaml:3): x"), Some(("q/templates/a.yaml", 3, "x")));
-        let said = "YAML parse error on q/templates/a.yaml: error converting";
-        assert_eq!(placed(said), Some(("q/templates/a.yaml", 1, "error converting")));
-        assert_eq!(placed("chart requires kubeVersion: >=1.99"), None);
-    }
 }

@@ -51,6 +51,9 @@ pub(super) static ANNOUNCERS: LazyLock<Vec<Named>> =
 /// Parts of the class names of ingress controllers that are no load balancer of AWS.
 pub(super) static OTHER_INGRESS_CLASSES: LazyLock<Vec<Named>> =
     LazyLock::new(|| rows(include_str!("../../../data/other-ingress-classes.yaml")));
+/// Custom kinds for which nobody makes pods.
+pub(in crate::cluster) static PODLESS_KINDS: LazyLock<Vec<Named>> =
+    LazyLock::new(|| rows(include_str!("../../../data/podless-kinds.yaml")));
 /// Kinds whose controllers scale workloads from 0 and back.
 pub(in crate::cluster) static WAKING_KINDS: LazyLock<Vec<Named>> =
     LazyLock::new(|| rows(include_str!("../../../data/waking-kinds.yaml")));
@@ -129,6 +132,7 @@ mod tests {
             (&NODE_LOCAL_CLASSES, include_str!("../../../data/node-local-classes.yaml")),
             (&ANNOUNCERS, include_str!("../../../data/announcers.yaml")),
             (&OTHER_INGRESS_CLASSES, include_str!("../../../data/other-ingress-classes.yaml")),
+            (&PODLESS_KINDS, include_str!("../../../data/podless-kinds.yaml")),
             (&WAKING_KINDS, include_str!("../../../data/waking-kinds.yaml")),
             (&CONSOLES, include_str!("../../../data/consoles.yaml")),
             (&SELF_CONTAINED, include_str!("../../../data/self-contained.yaml")),

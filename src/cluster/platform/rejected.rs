@@ -133,6 +133,7 @@ impl Cluster<'_> {
         let marks =
             |it: &PodTemplate| [&it.labels, &it.annotations].into_iter().flat_map(|it| &it.entries).any(is_for_webhook);
         self.is_open
+            || self.above.are_there
             || self.is_live(workload.id)
             || manager.is_some_and(|manager| manager.contains("operator"))
             || workload.kind == WorkloadKind::Pod && workload.template.as_ref().is_some_and(marks)
@@ -191,8 +192,9 @@ impl Cluster<'_> {
     /// it, and one anywhere that does so.
     fn may_be_labelled(&self, workload: WorkloadRef<'_>) -> bool {
         let labels = |object: &Object| matches!(&object.body, Body::Kustomization(it) if it.labels_selectors);
-        *self.labels_selectors.get_or_init(|| self.objects().any(labels))
-            && self.has_kustomization_near(workload.object)
+        self.above.labels
+            || *self.labels_selectors.get_or_init(|| self.objects().any(labels))
+                && self.has_kustomization_near(workload.object)
     }
 
     fn has_kustomization_near(&self, object: &Object) -> bool {

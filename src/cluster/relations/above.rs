@@ -6,7 +6,7 @@ use super::is_patch;
 use super::kustomize::rescales;
 use super::unread::MAKERS;
 use crate::cluster::{Cluster, WorkloadRef};
-use crate::model::Object;
+use crate::model::{Body, Object};
 
 /// What may be different once kustomizations above a base are built again.
 #[derive(Default)]
@@ -15,6 +15,10 @@ pub(in crate::cluster) struct Above {
     kinds: BTreeSet<String>,
     /// The workloads and autoscalers by which they change how many pods there are.
     rescaled: HashSet<u32>,
+    /// Whether they add labels to selectors and pods.
+    pub(in crate::cluster) labels: bool,
+    /// Whether there are any, which may write what the base leaves to them.
+    pub(in crate::cluster) are_there: bool,
 }
 
 impl Above {
@@ -38,6 +42,8 @@ impl Cluster<'_> {
         self.above = Above {
             kinds: brought.map(|object| object.kind.value.clone()).collect(),
             rescaled: scaling.filter(is_rescaled).collect(),
+            labels: above.iter().any(|object| matches!(&object.body, Body::Kustomization(it) if it.labels_selectors)),
+            are_there: true,
         };
     }
 

@@ -2,7 +2,7 @@
 
 use super::scope::agreement;
 use super::select::{Match, matches, meets};
-use crate::cluster::{Cluster, Distance, Of, WorkloadRef, budget};
+use crate::cluster::{Cluster, Distance, Of, WorkloadRef, budget, service};
 use crate::model::{Budget, Expression, Label, Labels, Object, Operator, Selector, Service, is_token, typing_mistakes};
 
 /// A workload that a selector just misses.
@@ -145,6 +145,26 @@ impl Cluster<'_> {
             && !self.may_be_selected_later(service.object, selector)
             // Last, for it looks at all templates.
             && !self.is_of_an_operator(selector)
+    }
+
+    /// Whether a Service or a budget asks for the name of an application that is here, be it with a slip. What others publish
+    /// has other names.
+    pub(in crate::cluster) fn names_own_pods(&self, id: u32) -> bool {
+        let Some(object) = self.object(id) else { return false };
+        let (selector, has_pods) = if let Some(body) = service(object) {
+            (&body.selector, self.workloads_of_service(Of { id, object, body }).next().is_some())
+        } else if let Some(body) = budget(object) {
+            (&body.selector, self.workloads_of_budget(Of { id, object, body }).next().is_some())
+        } else {
+            return false;
+        };
+        let Some(selector) = selector else { return false };
+        let mut names = selector.wanted().filter(|(key, _)| NAMING.contains(key));
+        names.any(|(_, wanted)| {
+            let is_slip =
+                |near| matches!(near, NearMiss::OneLabel { actual: Some(it), .. } if is_slip_for(object, wanted, &it));
+            has_pods || self.near_misses(object, selector).any(is_slip)
+        })
     }
 
     /// Whether other workloads are beside an object, and no custom resource whose operator may make more.

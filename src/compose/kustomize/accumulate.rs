@@ -17,6 +17,7 @@ use super::resources::{objects, unusable};
 use super::state::{Level, State};
 use super::transform::set_marks;
 use super::{Built, Order, chart_path, hash, order, references, rivals, transformers, vars};
+use crate::compose::Open;
 use crate::compose::value::{Entry, Node, Value};
 use crate::join::{Join, by_parts};
 use crate::model::{Problem, ProblemKind};
@@ -311,7 +312,7 @@ impl<'s> Kustomize<'s> {
             if let Some(charts) = entry(root, name)
                 && !self.add_charts(state, if name == "helmCharts" { items(root, name).len() } else { 0 }, level)
             {
-                state.open(charts.key_place, "Helm");
+                state.leave(Open::adding(charts.key_place, "Helm"));
             }
         }
         transformers::generate(self, state, input, items(root, "generators"), level);

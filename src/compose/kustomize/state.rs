@@ -182,7 +182,11 @@ impl<'s> State<'s> {
     }
 
     pub(super) fn open(&mut self, place: Span, needs: impl Into<String>) {
-        self.open.push(Open::new(place, needs));
+        self.leave(Open::new(place, needs));
+    }
+
+    pub(super) fn leave(&mut self, open: Open) {
+        self.open.push(open);
         if self.is_changing {
             self.certain.get_or_insert(self.problems.len());
         }

@@ -144,8 +144,9 @@ impl File {
             return;
         }
         self.trouble.get_or_insert((offset, Reason::Broken));
+        let is_meant = classify::is_meant_as_manifest(document) || is_kustomization(self.source.location());
         // kubectl takes a header for a document of its own, and refuses the file for it.
-        if classify::is_meant_as_manifest(document) || classify::is_header_of_manifest(document, text) {
+        if is_meant || classify::is_header_of_manifest(document, text) {
             self.problems.push(Problem {
                 kind: ProblemKind::Syntax,
                 span: error.span,

@@ -91,6 +91,8 @@ pub struct Surroundings<'l> {
     /// The locations of the files that are asked about, where these are not all: then only what they can matter for is
     /// built.
     pub asked: Option<&'l BTreeSet<String>>,
+    /// The locations of the files that a commit or a branch changes. What has one of them is not left behind.
+    pub worked_on: &'l [&'l str],
     /// Whether the files are taken out of a repository, where that is known.
     pub(crate) is_part: Option<bool>,
     /// Whether the process ends soon: to give back memory piece by piece takes longer than to end it.
@@ -105,6 +107,7 @@ impl Default for Surroundings<'_> {
             renderings: Vec::new(),
             are_news: false,
             asked: None,
+            worked_on: &[],
             is_part: None,
             ends_soon: false,
         }

@@ -32,7 +32,7 @@ impl Worlds {
         surroundings: Surroundings<'_>,
         join: Join<'_>,
     ) -> Self {
-        let Surroundings { around, calls, renderings, are_news, asked, is_part: is_known_part, ends_soon } =
+        let Surroundings { around, calls, renderings, are_news, asked, worked_on, is_part: is_known_part, ends_soon } =
             surroundings;
         let has_changed = |id: &SourceId| changed.is_none_or(|changed| changed.contains(id));
         let hasher = std::mem::take(&mut self.hasher);
@@ -171,7 +171,7 @@ impl Worlds {
         all.sort_by(|a, b| a.folder.cmp(&b.folder));
         let Self { fates, far, recipes, roots, orders, meant, appliers, by_flux, is_part, .. } = self;
         let known = Self { fates, far, recipes, roots, is_part, orders, meant, appliers, by_flux, ..Self::default() };
-        Self { all, charts, hasher, ..known }.sum_up(files, &kustomizations, calls, join)
+        Self { all, charts, hasher, ..known }.sum_up(files, &kustomizations, calls, worked_on, join)
     }
 
     /// Works out who applies what. Answers with the folders to build, and with what is changed in some of them on the way.

@@ -30,12 +30,20 @@ impl Worlds {
         files: impl Iterator<Item = &'f File> + Clone,
         kustomizations: &[&'f File],
         calls: Calls<'_>,
+        worked_on: &[&str],
         join: Join<'_>,
     ) -> Self {
         let (mut refused, mut beside) = (BTreeSet::new(), Vec::new());
         let short = kustomizations.iter().filter(|file| loses_a_list(file)).map(|file| file.id);
         let short: BTreeSet<SourceId> = short.collect();
-        let Neglected { left_over, passed_over, told } = self.neglected(files.clone(), calls, join);
+        let Neglected { mut left_over, mut passed_over, told } = self.neglected(files.clone(), calls, join);
+        passed_over.retain(|folder| {
+            let is_worked_on = worked_on.iter().any(|file| is_below(file, folder));
+            if is_worked_on {
+                left_over.remove(folder);
+            }
+            !is_worked_on
+        });
         (self.left_over, self.told) = (left_over, told);
         for world in &self.all {
             let Rendering { inputs, orders, problems, open, .. } = &world.rendering;

@@ -48,6 +48,9 @@ impl Reader {
                     Advice::Replace("move what it holds to `securityContext` of the pod")
                 }
                 Some(advice) => advice,
+                None if follows_empty_selector(at.node, &entry) => {
+                    Advice::Replace("indent it below `selector`, which is empty")
+                }
                 None => continue,
             };
             self.misspelled(at, mapping, &entry, &advice);
@@ -80,7 +83,7 @@ impl Reader {
         let (kind, loss) = match advice {
             Advice::Drop(_) => (ProblemKind::IdleField, ", and nothing is lost"),
             _ if is_missed(advice, mapping, at.node) => (ProblemKind::MisspelledField, REQUIRED),
-            _ => loss(advice.is_idle(mapping, entry.value)),
+            _ => loss(advice.is_idle(mapping, entry.value) && !has_fields_beside(at.node, mapping, entry)),
         };
         let message = format!("{} has no field `{}`: {harm}{loss}", at.title(), entry.key);
         let quotes = wording::quotes(advice.name().into_iter().flat_map(|name| no_strings(name, entry.value)));
@@ -139,6 +142,18 @@ impl Reader {
     }
 }
 
+/// Whether a key is only empty because it is indented as far as its own fields.
+fn has_fields_beside(node: Node<'_>, mapping: &Mapping, entry: &Entry<'_>) -> bool {
+    let next = node.entries().skip_while(|other| other.key != entry.key).nth(1);
+    entry.value.value() == Value::Null && next.is_some_and(|next| !mapping.knows(next.key))
+}
+
+/// Whether a key may be the first label of a Service's selector, which has none.
+fn follows_empty_selector(mapping: Node<'_>, entry: &Entry<'_>) -> bool {
+    let before = mapping.entries().take_while(|other| other.key != entry.key).last();
+    mapping.get("ports").is_some() && before.is_some_and(|it| it.key == "selector" && it.value.value() == Value::Null)
+}
+
 /// A field of a mapping beside which another one is refused.
 fn rival(mapping: Node<'_>, name: &str) -> Option<&'static str> {
     const ONE_OF: [&[&str]; 3] = [
@@ -172,6 +187,9 @@ fn is_missed(advice: &Advice, mapping: &Mapping, node: Node<'_>) -> bool {
     match advice {
         Advice::Write("spec") if node.get("kind").is_some_and(|it| it.value.value() == Value::Str(BUDGET)) => false,
         Advice::Write(name) => mapping.required.contains(name) && node.get(name).is_none(),
+        Advice::Move(_, (_, "spec")) if mapping.knows("labels") => {
+            node.mapping_above().is_some_and(|above| above.get("spec").is_none())
+        }
         // Only for places below the node.
         Advice::Move(place, (home, name)) if home.required.contains(name) => {
             let lacks_it = |it: Node<'_>| it.value() == Value::Mapping && it.get(name).is_none();

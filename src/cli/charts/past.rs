@@ -1,0 +1,63 @@
+//! Charts as they were in a revision. Nothing is checked out: Helm gets the old texts in place of today's.
+
+use std::collections::BTreeMap;
+use std::path::{Path, PathBuf};
+
+use super::{Planned, Rendered};
+use crate::cli::git::Difference;
+use crate::cli::origins::CHART;
+use crate::cli::paths::slashes;
+use crate::compose::{Rendering, helm};
+use crate::config::Settings;
+use crate::lint::File;
+
+impl Rendered<'_> {
+    /// What the charts came to with the files of then, whose `texts` were others. Those that cannot be rendered as they were
+    /// are left out, so that all findings in them count as new.
+    pub(in crate::cli) fn before(
+        &self,
+        files: &[&File],
+        settings: &Settings,
+        difference: &Difference,
+        texts: &BTreeMap<String, Vec<u8>>,
+    ) -> Vec<Rendering> {
+        let then = |file: &str| String::from_utf8_lossy(texts.get(file).map_or(&[], Vec::as_slice)).into_owned();
+        let all = difference.files().map(|file| (PathBuf::from(file), then(file)));
+        let (known, now) = (self.files(), self.now.borrow());
+        let old = all.filter(|(file, _)| known.contains(file) || texts.contains_key(&*slashes(file)));
+        let mut plan = self.charts.plan(&files.iter().copied(), settings, old.collect());
+        let location: BTreeMap<_, _> = files.iter().map(|file| (file.id(), file.source().location())).collect();
+        let mut renderings = Vec::new();
+        plan.runs.retain(|planned| {
+            let changed: Vec<&str> = difference.files().filter(|file| planned.reads(Path::new(file))).collect();
+            let is_same = |id| location.get(id).is_some_and(|file| !difference.has(file));
+            let name = planned.given.title(&planned.layout, &plan.here);
+            let today = now.1.iter().find(|it| it.name == name && it.part == planned.given.part);
+            if let Some(same) = today.filter(|it| changed.is_empty() && it.inputs.iter().all(is_same)) {
+                renderings.push(same.clone());
+                return false;
+            }
+            changed.iter().all(|file| planned.can_undo(Path::new(file), &then(file)))
+        });
+        renderings.extend(plan.render());
+        renderings
+    }
+}
+
+impl Planned {
+    /// Whether Helm can be given what a file said, or does as well without.
+    fn can_undo(&self, file: &Path, then: &str) -> bool {
+        let Self { layout, given, .. } = self;
+        if file.ends_with(CHART) {
+            let matters = |line: &&str| !line.starts_with("version:") && !line.starts_with("appVersion:");
+            let is_same = |now: String| now.lines().filter(matters).eq(then.lines().filter(matters));
+            return std::fs::read_to_string(file).is_ok_and(is_same);
+        }
+        let values = layout.values.iter().map(|(file, _)| file).chain(given.all_files());
+        let within = file.strip_prefix(&layout.folder).map(slashes).unwrap_or_default();
+        layout.templates.iter().chain(values).any(|known| known == file)
+            || file.extension().is_some_and(|ending| ending == "md")
+            || within.starts_with("ci/")
+            || helm::is_for_environment(&within)
+    }
+}

@@ -1,0 +1,76 @@
+//! What a change breaks in a chart, and what was wrong there before.
+
+use std::path::Path;
+
+use crate::charts::{BUDGET_OF_WEB, WEB, begin_chart, found, release, report, severities};
+use crate::cli::git;
+
+fn commit(folder: &Path) {
+    git(folder, &["init", "--quiet"]);
+    git(folder, &["add", "--all"]);
+    git(folder, &["commit", "--quiet", "--message", "all"]);
+}
+
+fn news(folder: &Path) -> String {
+    found(&report(folder, &["--since", "HEAD", "--min-severity", "warning"]))
+}
+
+#[test]
+fn a_release_makes_no_old_finding_new() {
+    let Some((chart, write)) = begin_chart("") else { return };
+    let recipe = |version: &str| write("Chart.yaml", &format!("apiVersion: v2\nname: web\nversion: {version}\n"));
+    let pods = |text: &str| write("templates/_pods.tpl", &format!("{{{{ define \"pods\" }}}}{text}{{{{ end }}}}"));
+    let web = WEB.replace("replicas: 3", "replicas: {{ include \"pods\" . }}");
+    recipe("1.0.0");
+    pods("{{ .Values.pods }}");
+    write("values.yaml", "pods: 3\n");
+    write("templates/web.yaml", &web);
+    write("templates/budget.yaml", &format!("{BUDGET_OF_WEB}  minAvailable: 2\n"));
+    commit(chart.path());
+    assert_eq!(severities(&chart, "missing-prestop-delay"), ["warning"]);
+
+    recipe("1.1.0");
+    write("values.yaml", "pods: 4\n");
+    write("templates/web.yaml", &format!("# The shop.\n{web}"));
+    assert_eq!(news(chart.path()), "");
+    for (values, definition) in [("pods: 2\n", "{{ .Values.pods }}"), ("pods: 3\n", "2")] {
+        write("values.yaml", values);
+        pods(definition);
+        let news = news(chart.path());
+        assert!(news.ends_with(" pdb-blocks-eviction\n") && news.lines().count() == 1, "{news}");
+    }
+    std::fs::remove_file(chart.path().join("templates/budget.yaml")).unwrap();
+    assert!(news(chart.path()).contains("missing-pdb"));
+}
+
+#[test]
+fn a_release_is_rendered_with_the_values_that_it_had() {
+    let Some((project, write)) = begin_chart("charts/web") else { return };
+    let order = |pods: u8| write("order.yaml", &release(&format!("  values: {{pods: {pods}}}\n")));
+    write("charts/web/values.yaml", "pods: 5\n");
+    write("charts/web/templates/web.yaml", &WEB.replace("replicas: 3", "replicas: {{ .Values.pods }}"));
+    write("charts/web/templates/budget.yaml", &format!("{BUDGET_OF_WEB}  minAvailable: 2\n"));
+    order(3);
+    commit(project.path());
+    order(4);
+    assert_eq!(news(project.path()), "");
+    order(2);
+    assert!(news(project.path()).contains("pdb-blocks-eviction"));
+}
+
+#[test]
+fn what_helm_cannot_read_is_an_error() {
+    let Some((project, write)) = begin_chart("charts/web") else { return };
+    let errors = || found(&report(project.path(), &["--isolated", "--select", "syntax-error"]));
+    write("charts/web/templates/web.yaml", WEB);
+    write("charts/web/values.yaml", "pods: 3\n  tag: 1\n");
+    assert_eq!(errors(), "charts/web/values.yaml:2 syntax-error\n");
+    write("charts/web/values.yaml", "tag: ''\n");
+    write("charts/web/templates/web.yaml", &WEB.replace("replicas: 3", "replicas: {{ .Values.pods }"));
+    assert_eq!(errors(), "charts/web/templates/web.yaml:5 syntax-error\n");
+    // Whoever installs it may give the tag.
+    write("charts/web/templates/web.yaml", "kind: Pod\nimage: web:{{ .Values.tag }}\n");
+    assert_eq!(errors(), "");
+    write("order.yaml", &release("  values: {colour: red}\n"));
+    assert_eq!(errors(), "charts/web/templates/web.yaml:1 syntax-error\n");
+}
