@@ -5,6 +5,7 @@ pub(super) mod evictions;
 mod exec;
 pub(super) mod readiness;
 pub(super) mod selector;
+mod stalls;
 mod updates;
 mod whole;
 
@@ -187,6 +188,11 @@ impl Cluster<'_> {
 
     /// How a workload without a budget gets one: in words, and as a change.
     pub fn guard(&self, workload: WorkloadRef<'_>) -> (String, Option<Repair>) {
+        self.minding_spread([workload], self.guard_once_free(workload))
+    }
+
+    /// The same, once no spread constraint keeps its pods from other nodes.
+    pub fn guard_once_free(&self, workload: WorkloadRef<'_>) -> (String, Option<Repair>) {
         let amount = self.pace_of(workload);
         let help = format!("add a PodDisruptionBudget with `maxUnavailable: {amount}` that selects its pods");
         // An operator that may not create one would fail at it, and do nothing else any more.
@@ -227,6 +233,9 @@ impl Cluster<'_> {
             Some(Tie::Volumes { apart: false }) => {
                 let ends = "their volumes stay where they are, and the drain of a node with two of them never ends";
                 (format!("{help}, once each of them has a node to itself: {ends}"), None)
+            }
+            Some(Tie::Company) => {
+                (format!("{help}, but only if the pods that its `podAffinity` requires run on several nodes"), None)
             }
             Some(Tie::Label(label)) => {
                 let ends = "the drain of the only one never ends";

@@ -10,6 +10,8 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
             Topology::Zone => (3, "zone"),
             Topology::Region => (1, "region"),
         };
+        let named = cluster.places_for(workload);
+        let least = named.unwrap_or(least).min(least);
         let waits = cluster
             .rollouts_of(workload)
             .find(|numbers| numbers.surge > 0 && numbers.unavailable == 0 && numbers.replicas >= least);
@@ -36,6 +38,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         .help(cluster.apart_advice(workload, numbers.replicas))
         .about(workload.subject());
         out.push(match topology {
+            _ if named.is_some_and(|places| places <= numbers.replicas) => finding.severity(Severity::Error),
             // Nobody says how many nodes there are.
             Topology::Node => finding.severity(Severity::Info),
             Topology::Zone => finding,

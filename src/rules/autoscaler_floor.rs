@@ -22,6 +22,8 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         let (mut help, mut repair) = autoscaler.keep(cluster.fewest_to_lose_one(workload));
         if let Some(obstacle) = cluster.may_run_twice(workload).obstacle() {
             (help, repair) = (format!("{}, {help}", obstacle.condition()), None);
+        } else if cluster.has_to_share_a_node(workload) {
+            help = format!("let it run on any node first, then {help}");
         }
         // No pod at night is a choice, and so is one pod for what is there to be tried.
         if minimum == 0 && written.is_some() || cluster.purpose_of(workload.object) != Purpose::Use {

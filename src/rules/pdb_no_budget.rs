@@ -1,5 +1,5 @@
 use crate::cluster::{Cluster, Limit};
-use crate::finding::Finding;
+use crate::finding::{Finding, Severity};
 use crate::repair::Repair;
 
 pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
@@ -14,6 +14,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
             .label("0 disruptions allowed")
             .help("add `maxUnavailable: 1`")
             .repair(cluster.one_at_a_time(Repair::risky("add `maxUnavailable: 1`"), budget))
+            .severity(if cluster.guards_only_daemons(budget) { Severity::Info } else { Severity::Error })
             .about(budget.subject()),
         );
     }

@@ -1,10 +1,14 @@
 use std::collections::BTreeMap;
 
-use crate::cluster::{Cluster, Of};
+use crate::cluster::{Cluster, Of, WorkloadRef};
 use crate::finding::{Finding, Severity};
 use crate::model::Budget;
 
 pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
+    // A drain leaves the pods of a DaemonSet where they are, and finds none of what is switched off.
+    let is_passed_by = |it: WorkloadRef<'_>| {
+        it.is_per_node() || cluster.replicas_of(it).lowest == Some(0) && cluster.autoscalers_of(it).next().is_none()
+    };
     let mut pairs = BTreeMap::new();
     for workload in cluster.workloads() {
         // What the API server refuses does not exist.
@@ -20,7 +24,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
             // One of many is enough to say that this one is too much.
             if let Some(&first) = budgets.iter().take(index).find(meets) {
                 let pair = pairs.entry((first.id, second.id)).or_insert((first, second, workload));
-                if pair.2.is_per_node() {
+                if is_passed_by(pair.2) {
                     pair.2 = workload;
                 }
             }
@@ -34,8 +38,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         };
         let (first, second) = if guarded(first) > guarded(second) { (second, first) } else { (first, second) };
         let selector = |budget: &Budget| budget.selector.as_ref().map(crate::model::Selector::place);
-        // A drain leaves the pods of a DaemonSet where they are.
-        let harm = if workload.is_per_node() { "" } else { ", so every drain of their nodes fails" };
+        let harm = if is_passed_by(workload) { "" } else { ", so every drain of their nodes fails" };
         let finding =
             Finding::at(
                 selector(second.body).unwrap_or_else(|| second.object.title()),
@@ -51,6 +54,6 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
             .because(workload.object.title(), "these pods")
             .help(cluster.overlap_advice(first, second))
             .about(second.subject());
-        out.push(if workload.is_per_node() { finding.severity(Severity::Warning) } else { finding });
+        out.push(if is_passed_by(workload) { finding.severity(Severity::Warning) } else { finding });
     }
 }

@@ -69,7 +69,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
                 .because(rival.object.title(), "guards the same pods")
                 .help(format!("delete it: {} is enough, and no pod under two budgets can be evicted", rival.title()))
                 .repair(None),
-            None => finding,
+            None => cluster.minding_stalls(budget, finding),
         };
         out.push(finding.about(budget.subject()));
     }

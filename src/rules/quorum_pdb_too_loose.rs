@@ -23,29 +23,28 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
             if loses <= quorum.tolerates {
                 continue;
             }
-            out.push(
-                Finding::at(
-                    amount.place(),
-                    format!(
-                        "{} lets {} of {} go at once, but {} needs {} of its {}",
-                        budget.title(),
-                        count(loses, "member"),
-                        workload.title(),
-                        quorum.system,
-                        quorum.members - quorum.tolerates,
-                        quorum.members
-                    ),
-                )
-                .label(format!("`{field}: {}` allows {}", amount.value, count(numbers.allowed, "eviction")))
-                .because(
-                    workload.replicas.place().unwrap_or_else(|| workload.head()),
-                    format!("{} can lose {}", count(quorum.members, "member"), quorum.tolerates),
-                )
-                .help(cluster.majority_advice(workload))
-                .repair(cluster.one_at_a_time(Repair::safe("write `maxUnavailable: 1`"), budget))
-                .severity(if quorum.leaves { Severity::Warning } else { Severity::Error })
-                .about(budget.subject()),
-            );
+            let finding = Finding::at(
+                amount.place(),
+                format!(
+                    "{} lets {} of {} go at once, but {} needs {} of its {}",
+                    budget.title(),
+                    count(loses, "member"),
+                    workload.title(),
+                    quorum.system,
+                    quorum.members - quorum.tolerates,
+                    quorum.members
+                ),
+            )
+            .label(format!("`{field}: {}` allows {}", amount.value, count(numbers.allowed, "eviction")))
+            .because(
+                workload.replicas.place().unwrap_or_else(|| workload.head()),
+                format!("{} can lose {}", count(quorum.members, "member"), quorum.tolerates),
+            )
+            .help(cluster.majority_advice(workload))
+            .repair(cluster.one_at_a_time(Repair::safe("write `maxUnavailable: 1`"), budget))
+            .severity(if quorum.leaves { Severity::Warning } else { Severity::Error })
+            .about(budget.subject());
+            out.push(cluster.minding_stalls(budget, finding));
         }
     }
 }

@@ -7,8 +7,6 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         let labels = cluster.template_of(workload).and_then(|template| template.labels.block.as_ref());
         let replicas = cluster.replicas_of(workload);
         let single = replicas.lowest == Some(1) && replicas.declared == Some(1);
-        // Pods that have to be apart may find too few nodes or zones.
-        let is_apart = cluster.template_of(workload).is_some_and(|it| !it.spec.affinity.anti_required.is_empty());
         for spread in cluster.unspread(workload) {
             let (what, label, help) = match spread.why {
                 Uncounted::NoSelector => (
@@ -39,9 +37,9 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
             };
             // One pod has none of its own to keep away from: others are meant. An anti-affinity may mean them in any case.
             let is_guess = cluster.template_of(workload).is_some_and(|it| it.spec.spread.is_empty());
-            let may_wait = spread.strict && is_apart;
-            let repair = repair(workload, &spread).filter(|_| !single && !may_wait);
-            let room = if may_wait { "; each pod then waits until it can be apart from all others" } else { "" };
+            let wait = cluster.wait_once_spread(workload).filter(|_| spread.strict);
+            let repair = repair(workload, &spread).filter(|_| !single && wait.is_none());
+            let room = wait.map_or(String::new(), |wait| format!("; {wait}"));
             let mut finding = Finding::at(
                 spread.place,
                 format!("nothing spreads the pods of {} over `{}`: {what}", workload.title(), spread.topology_key),

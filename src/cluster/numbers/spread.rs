@@ -108,6 +108,28 @@ impl Cluster<'_> {
         })
     }
 
+    /// The constraints by which a drain under a budget may never end, if they count the pods: the first one that leaves a node
+    /// with two fits nowhere else, and the second may not follow. That takes two nodes with two pods each.
+    pub(in crate::cluster) fn stalling_constraints<'c>(
+        &'c self,
+        workload: WorkloadRef<'c>,
+    ) -> impl Iterator<Item = &'c SpreadConstraint> {
+        self.strict_constraints(workload).filter(move |constraint| {
+            let most = self.most_replicas(workload).map(|(most, _)| most).max(self.replicas_of(workload).declared);
+            ignores_taints(constraint) && most >= Some(4) && self.keeps_apart(workload).is_none()
+        })
+    }
+
+    /// Whether a cluster with fewer zones or nodes than `minDomains` takes only `maxSkew` pods in each.
+    pub(in crate::cluster) fn counts_on_domains(&self, workload: WorkloadRef<'_>) -> bool {
+        self.strict_constraints(workload).any(|constraint| constraint.min_domains.or(1) != Some(1))
+    }
+
+    fn strict_constraints<'c>(&'c self, workload: WorkloadRef<'c>) -> impl Iterator<Item = &'c SpreadConstraint> {
+        let all = self.template_of(workload).into_iter().flat_map(|template| &template.spec.spread);
+        all.filter(|constraint| constraint.when_unsatisfiable.known().is_some_and(|when| when == "DoNotSchedule"))
+    }
+
     fn uncounted<'c>(
         &self,
         workload: WorkloadRef<'c>,

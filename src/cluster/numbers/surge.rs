@@ -162,6 +162,20 @@ impl Cluster<'_> {
         })
     }
 
+    /// How many pods of a workload can run at once, where they keep apart and name all zones or nodes that they may be on.
+    pub fn places_for(&self, workload: WorkloadRef<'_>) -> Option<i64> {
+        let key = self.keeps_apart(workload)?.1.topology_key.known()?;
+        let spec = &self.template_of(workload)?.spec;
+        if spec.node_selector.get(key).is_some() {
+            return Some(1);
+        }
+        // Several terms are alternatives.
+        let [term] = spec.node_terms.as_slice() else { return None };
+        let named = term.iter().find(|it| it.key.known() == Some(key) && it.operator.known() == Some(&Operator::In))?;
+        let places = i64::try_from(named.values.len()).ok()?;
+        (places > 0 && named.values.iter().all(|value| value.known().is_some())).then_some(places)
+    }
+
     /// Whether the pods of a workload name more zones or regions than they take, by the key of a term that keeps them apart.
     pub fn names_spare_place(&self, workload: WorkloadRef<'_>, term: &Term, pods: i64) -> bool {
         let mut asked = self.template_of(workload).into_iter().flat_map(|it| it.spec.node_terms.iter().flatten());

@@ -22,6 +22,8 @@ pub(in crate::cluster) enum Tie {
     Volumes { apart: bool },
     /// A label that somebody has given to nodes, perhaps to one only.
     Label(String),
+    /// Other pods that have to be on the same node.
+    Company,
 }
 
 impl Cluster<'_> {
@@ -31,6 +33,9 @@ impl Cluster<'_> {
             return Some(Tie::Volumes { apart: self.keeps_apart(workload).is_some() });
         }
         let spec = &self.template_of(workload)?.spec;
+        if spec.affinity.with_required.iter().any(|term| term.topology_key.known().is_some_and(|key| key == HOSTNAME)) {
+            return Some(Tie::Company);
+        }
         let selected = spec.node_selector.entries.iter().filter_map(|label| Some((&label.key, label.value.known()?)));
         // Several terms are alternatives.
         let terms = spec.node_terms.iter().filter(|_| spec.node_terms.len() == 1).flatten();

@@ -109,10 +109,10 @@ impl Cluster<'_> {
     pub fn tighten(&self, budget: Of<'_, Budget>) -> (String, Option<Repair>) {
         match self.held_under(budget) {
             Some(advice) => (advice, None),
-            None => (
-                self.one_at_a_time_advice(budget),
-                self.one_at_a_time(Repair::risky("write `maxUnavailable: 1`"), budget),
-            ),
+            None => {
+                let repair = self.one_at_a_time(Repair::risky("write `maxUnavailable: 1`"), budget);
+                self.minding_spread(self.workloads_of_budget(budget), (self.one_at_a_time_advice(budget), repair))
+            }
         }
     }
 
@@ -134,6 +134,7 @@ impl Cluster<'_> {
         if let Some(advice) = self.held_by_any_budget(workload) {
             return (advice, None);
         }
+        let (step, repair) = self.minding_spread([workload], (step, repair));
         if !self.would_block_pods_of(budget, workload) {
             return (step, repair);
         }

@@ -255,7 +255,11 @@ impl Cluster<'_> {
             _ if !alone && self.may_have_one_ready(workload) => {
                 ("set `maxUnavailable: 1`, if pods that do not lead get Ready, too".to_owned(), None)
             }
-            None if !alone && (numbers.surge == 0 || self.may_lack_room(workload)) => one_less(),
+            None if !alone
+                && (numbers.surge == 0 || self.may_lack_room(workload) || self.counts_on_domains(workload)) =>
+            {
+                one_less()
+            }
             // Several pods may still go one by one.
             Some(_) if !alone => one_less(),
             Some(obstacle) if matches!(obstacle.need, Need::Turn) => {
@@ -282,7 +286,7 @@ impl Cluster<'_> {
                 None,
             ),
             // Who forbids a pod more may have no room for it, and the update would wait for ever.
-            None if numbers.surge == 0 => {
+            None if numbers.surge == 0 || self.is_under_quota(workload) => {
                 ("set `maxUnavailable: 0` and `maxSurge: 1`, if there is always room for one more pod".to_owned(), None)
             }
             None => {

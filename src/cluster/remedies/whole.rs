@@ -116,10 +116,15 @@ impl Cluster<'_> {
                 || self.is_under_quota(workload)
                 || self.is_large(workload)
                 || self.unknown_claim(workload).is_some()
+                || self.counts_on_domains(workload)
+                || self.places_for(workload).is_some_and(|places| places < self.at_once(after, pods_after))
         };
-        let waits = keeps_one && (self.may_have_one_ready(workload) || pods == 1 && self.is_large(workload))
+        let is_tight = || self.is_large(workload) || self.is_under_quota(workload) || self.counts_on_domains(workload);
+        // The second pod would be evicted with the first, or be held there by a budget.
+        let is_crowded = pods_after > pods && self.has_to_share_a_node(workload);
+        let waits = keeps_one && (self.may_have_one_ready(workload) || pods == 1 && is_tight())
             || self.has_only_leader_ready(workload) && !self.drops_all(after, pods_after);
-        !(gap || more && has_no_room() || waits)
+        !(gap || more && has_no_room() || waits || is_crowded)
     }
 
     /// Whether a change would add a field that is there by a wrong name: both would stay. First that gets its name.

@@ -1,0 +1,58 @@
+//! What has to come with a budget, or with strict spreading, so that drains still end.
+
+use crate::cluster::{Cluster, Feature, Of, WorkloadRef};
+use crate::finding::Finding;
+use crate::model::Budget;
+use crate::repair::Repair;
+
+impl Cluster<'_> {
+    /// Advice that puts the pods of some workloads under a budget, with what that takes. Then it is left to a person.
+    pub(super) fn minding_spread<'c>(
+        &self,
+        workloads: impl IntoIterator<Item = WorkloadRef<'c>>,
+        (help, repair): (String, Option<Repair>),
+    ) -> (String, Option<Repair>) {
+        match workloads.into_iter().find_map(|it| self.step_for_spread(it)) {
+            Some(step) => (format!("{help}; {step}"), None),
+            None => (help, repair),
+        }
+    }
+
+    /// The same for a finding whose help lets a budget hold pods that it does not hold today.
+    pub fn minding_stalls(&self, budget: Of<'_, Budget>, finding: Finding) -> Finding {
+        let uncountable = self.uncountable(budget).filter(|_| !self.guards_only_daemons(budget));
+        let counting =
+            uncountable.map(|it| format!("{}: else it allows no eviction", self.counting_advice(budget, it)));
+        let step = counting.or_else(|| self.workloads_of_budget(budget).find_map(|it| self.step_for_spread(it)));
+        match step.zip(finding.help.clone()) {
+            Some((step, help)) => finding.help(format!("{help}; {step}")).repair(None),
+            None => finding,
+        }
+    }
+
+    /// Whether a budget has no other pods than those which a drain passes by.
+    pub fn guards_only_daemons(&self, budget: Of<'_, Budget>) -> bool {
+        let mut all = self.workloads_of_budget(budget).peekable();
+        all.peek().is_some() && all.all(|workload| workload.is_per_node())
+    }
+
+    /// What pods may wait for once strict spreading counts them.
+    pub fn wait_once_spread(&self, workload: WorkloadRef<'_>) -> Option<String> {
+        if self.template_of(workload).is_some_and(|it| !it.spec.affinity.anti_required.is_empty()) {
+            Some("each pod then waits until it can be apart from all others".to_owned())
+        } else if self.counts_on_domains(workload) {
+            Some("pods then wait where there are fewer zones or nodes than `minDomains`".to_owned())
+        } else {
+            self.budgets_of(workload).next().and_then(|_| self.step_for_spread(workload))
+        }
+    }
+
+    /// Also for a constraint that misses the pods today: the next fix mends that.
+    fn step_for_spread(&self, workload: WorkloadRef<'_>) -> Option<String> {
+        self.stalling_constraints(workload).next()?;
+        let has_policy = self.has(Feature::SpreadNodeTaintsPolicy);
+        let field = if has_policy { "nodeTaintsPolicy: Honor" } else { "whenUnsatisfiable: ScheduleAnyway" };
+        let harm = "the drain of a node with two pods may never end";
+        Some(format!("write `{field}` in `topologySpreadConstraints` with it, or {harm}"))
+    }
+}
