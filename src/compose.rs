@@ -101,7 +101,7 @@ pub struct Open {
     pub is_data: bool,
     /// Whether it can bring nothing but Secrets or definitions of kinds, as it is called.
     pub is_inert: bool,
-    /// Whether it changes none of the objects that are known: a dependency, but not a patch or a value.
+    /// Whether it changes none of the objects that are known: a chart of others, but not a base, a patch or a value.
     pub only_adds: bool,
 }
 

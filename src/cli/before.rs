@@ -23,6 +23,7 @@ use crate::cluster::Repositories;
 use crate::config::{Override, Settings, is_config};
 use crate::join::Join;
 use crate::lint::{Fields, File, Project, Reach, Surroundings, Worlds};
+use crate::report::Diagnostic;
 use crate::source::{Role, SourceId, Sources, to_u32};
 
 /// What is needed to find out what was found before.
@@ -44,6 +45,22 @@ pub(super) struct Before<'r> {
     pub(super) whole: bool,
 }
 
+/// What was found before.
+#[derive(Default)]
+pub(super) struct Known {
+    pub(super) findings: Baseline,
+    /// The renderings of charts, each with the rules that found something in it.
+    charts: BTreeMap<String, BTreeSet<&'static str>>,
+}
+
+impl Known {
+    /// Whether a finding at a line of a template now holds with values that were free of it.
+    pub(super) fn has_spread(&self, diagnostic: &Diagnostic) -> bool {
+        let mut roots = diagnostic.built.iter().flat_map(|built| &built.roots);
+        roots.any(|root| self.charts.get(&root.name).is_some_and(|rules| !rules.contains(diagnostic.rule.id)))
+    }
+}
+
 impl Before<'_> {
     /// The findings of then, by the files of today and what is built from them. Their names are relative to the top folder
     /// of the repository.
@@ -53,7 +70,7 @@ impl Before<'_> {
         files: &[File],
         worlds: Worlds,
         join: Join<'_>,
-    ) -> Result<Baseline, Failure> {
+    ) -> Result<Known, Failure> {
         let options = self.options;
         let baselines: BTreeSet<String> = self.baseline_files();
         let of_charts = self.charts.files();
@@ -73,7 +90,7 @@ impl Before<'_> {
                 None => std::fs::read(&file),
             }
         };
-        let Some(settings) = self.settings(difference, &texts, &bytes)? else { return Ok(Baseline::default()) };
+        let Some(settings) = self.settings(difference, &texts, &bytes)? else { return Ok(Known::default()) };
         let (changed, mut then): (Vec<&File>, Vec<&File>) =
             files.iter().partition(|file| difference.has(file.source().location()));
         let ids = changed.iter().map(|file| (file.source().location(), file.id())).collect();
@@ -90,6 +107,7 @@ impl Before<'_> {
         let beyond = |path: &str| look(&self.found.folders, &withheld, path);
         let calls = |folder: &str| withheld.calls(Path::new(folder));
         let renderings = self.charts.before(&then, &settings, difference, &texts);
+        let mut charts: BTreeMap<_, _> = renderings.iter().map(|it| (it.name.clone(), BTreeSet::new())).collect();
         let surroundings = Surroundings {
             around: &beyond,
             calls: &calls,
@@ -107,6 +125,11 @@ impl Before<'_> {
         let project = Project::with(then.iter().copied(), Some(&worlds), join).beside(self.repositories);
         let mut project = project.naming(Fields::Named).reaching(Reach::Everywhere);
         let checked = project.check(None, &settings);
+        for diagnostic in &checked.diagnostics {
+            for root in diagnostic.built.iter().flat_map(|built| &built.roots) {
+                charts.get_mut(&root.name).into_iter().for_each(|rules| rules.extend([diagnostic.rule.id]));
+            }
+        }
         let sources = project.sources();
         let around = Around::of(then.iter().copied(), &[], true);
         // A baseline that was not there accepted nothing.
@@ -122,7 +145,7 @@ impl Before<'_> {
             let idle = exemptions::judge(&checked.silenced, sources, &settings, &locations, is_named);
             known.extend(Baseline::beside(&idle, &Sources::from(settings.sources()), &difference.root));
         }
-        Ok(known)
+        Ok(Known { findings: known, charts })
     }
 
     fn baseline_files(&self) -> BTreeSet<String> {

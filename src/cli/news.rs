@@ -8,13 +8,13 @@ use std::path::Path;
 
 use super::args::Check;
 use super::baseline::Around;
-use super::before::Before;
+use super::before::{Before, Known};
 use super::discover::{Input, is_named_like_a_manifest};
 use super::exit::Failure;
 use super::git::{Difference, Side};
 use super::paths::{physical_file, slashes};
 use super::{terminal, tracked};
-use crate::baseline::{Baseline, Ground};
+use crate::baseline::Ground;
 use crate::config::{Settings, is_config};
 use crate::join::Join;
 use crate::lint::{Checked, File, Reach, Worlds};
@@ -138,12 +138,12 @@ impl News {
         files: &[File],
         worlds: Worlds,
         join: Join<'_>,
-    ) -> Result<Option<Baseline>, Failure> {
+    ) -> Result<Option<Known>, Failure> {
         self.difference.as_ref().map(|difference| before.findings(difference, files, worlds, join)).transpose()
     }
 
     /// Leaves in a report what is to be told. `manifests` is the number of its sources that are no configuration.
-    pub(super) fn keep(&self, report: &mut Report, known: Option<&Baseline>, manifests: usize, around: &Around) {
+    pub(super) fn keep(&self, report: &mut Report, known: Option<&Known>, manifests: usize, around: &Around) {
         if !self.is_wanted() {
             return;
         }
@@ -171,8 +171,9 @@ impl News {
         match (known, &self.difference) {
             (Some(known), Some(difference)) => {
                 let ground = Ground { folder: difference.root.clone(), objects: around.seen_from(&difference.root) };
-                let sorted = known.sort_out(unclear, &sources, &ground, "before");
+                let mut sorted = known.findings.sort_out(unclear, &sources, &ground, "before");
                 told.extend(sorted.new);
+                told.extend(sorted.accepted.extract_if(.., |it| known.has_spread(it)));
                 if self.is_asked_for {
                     report.aside.earlier.extend(sorted.accepted.into_iter().filter(belongs));
                 }

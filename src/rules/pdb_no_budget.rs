@@ -1,11 +1,14 @@
 use crate::cluster::{Cluster, Limit};
-use crate::finding::{Finding, Severity};
+use crate::finding::Finding;
 use crate::repair::Repair;
 
 pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
     for budget in cluster.budgets() {
         let Limit::Neither = budget.limit() else { continue };
-        let Some(spec) = budget.spec.as_ref().filter(|_| budget.selects()) else { continue };
+        let Some(spec) = budget.spec.as_ref().filter(|_| budget.selects() && !cluster.guards_only_daemons(budget))
+        else {
+            continue;
+        };
         out.push(
             Finding::at(
                 spec.key,
@@ -14,7 +17,6 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
             .label("0 disruptions allowed")
             .help("add `maxUnavailable: 1`")
             .repair(cluster.one_at_a_time(Repair::risky("add `maxUnavailable: 1`"), budget))
-            .severity(if cluster.guards_only_daemons(budget) { Severity::Info } else { Severity::Error })
             .about(budget.subject()),
         );
     }

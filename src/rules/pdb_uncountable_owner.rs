@@ -47,7 +47,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
             .help(cluster.counting_advice(budget, uncountable))
             .about(budget.subject());
         // A drain leaves the pods of DaemonSets alone.
-        let harmless = cluster.workloads_of_budget(budget).all(|workload| workload.is_per_node());
+        let harmless = cluster.guards_only_daemons(budget);
         out.push(match uncountable {
             _ if harmless => finding.severity(Severity::Info),
             Uncountable::Passing(_) => finding.severity(Severity::Warning),

@@ -71,6 +71,39 @@ fn what_helm_cannot_read_is_an_error() {
     // Whoever installs it may give the tag.
     write("charts/web/templates/web.yaml", "kind: Pod\nimage: web:{{ .Values.tag }}\n");
     assert_eq!(errors(), "");
-    write("order.yaml", &release("  values: {colour: red}\n"));
-    assert_eq!(errors(), "charts/web/templates/web.yaml:1 syntax-error\n");
+    write("charts/web/templates/web.yaml", "image: {{ .Values.<CHARTNAME>.image }}\n");
+    assert_eq!(errors(), "");
+}
+
+#[test]
+fn what_reaches_production_is_new_though_other_values_had_it() {
+    let Some((chart, write)) = begin_chart("") else { return };
+    write("lameduck.yaml", "charts: [{path: ., values: [a.yaml]}, {path: ., values: [b.yaml]}]\n");
+    write("templates/web.yaml", &WEB.replace("replicas: 3", "replicas: {{ .Values.pods }}"));
+    write("templates/budget.yaml", &format!("{BUDGET_OF_WEB}  minAvailable: 2\n"));
+    for (file, pods) in [("values.yaml", 5), ("a.yaml", 2), ("b.yaml", 4)] {
+        write(file, &format!("pods: {pods}\n"));
+    }
+    commit(chart.path());
+    write("b.yaml", "pods: 3\n");
+    assert_eq!(news(chart.path()), "");
+    write("b.yaml", "pods: 2\n");
+    assert!(news(chart.path()).contains("pdb-blocks-eviction"));
+}
+
+#[test]
+fn what_templates_read_beside_their_values_may_bring_something_new() {
+    for (file, text, pods) in [
+        ("Chart.yaml", "apiVersion: v2\nname: web\nversion: 1.0.0\nappVersion: '3'\n", ".Chart.AppVersion"),
+        ("env/prod.yaml", "pods: 3\n", "(.Files.Get \"env/prod.yaml\" | fromYaml).pods"),
+    ] {
+        let Some((chart, write)) = begin_chart("") else { return };
+        std::fs::create_dir(chart.path().join("env")).unwrap();
+        write("templates/web.yaml", &WEB.replace("replicas: 3", &format!("replicas: {{{{ {pods} }}}}")));
+        write("templates/budget.yaml", &format!("{BUDGET_OF_WEB}  minAvailable: 2\n"));
+        write(file, text);
+        commit(chart.path());
+        write(file, &text.replace('3', "2"));
+        assert!(news(chart.path()).contains("pdb-blocks-eviction"), "{file}");
+    }
 }

@@ -160,3 +160,14 @@ fn a_port_that_is_called_after_its_release_is_not_written_out() {
     write("templates/web.yaml", &WEB.replace("containerPort: 80}]", ports));
     advises(&chart, "probe-port-name-unknown", "give `port` the expression that prints `web`");
 }
+
+#[test]
+fn a_chart_that_is_packed_with_one_version_keeps_its_selector() {
+    let Some((project, write)) = begin_chart("web") else { return };
+    write("lameduck.yaml", "");
+    write("web/templates/web.yaml", &WEB.replace("app: web", "app: web, helm.sh/chart: 'web-{{ .Chart.Version }}'"));
+    for (version, severity) in [("1.0.$BUILD", "error"), ("1.0.0", "info")] {
+        write("release.sh", &format!("helm package web --version {version}\n"));
+        assert_eq!(severities(&project, "selector-volatile-label"), [severity]);
+    }
+}

@@ -32,7 +32,8 @@ impl Copy {
     /// The chart as it is, with those charts beside it that it depends on.
     pub(super) fn plain(layout: &Layout, instead: Instead<'_>) -> io::Result<Self> {
         let Instead { own, without, texts } = instead;
-        let has_new_text = layout.templates.iter().any(|file| texts.get(file).is_some());
+        let has_new_text = layout.templates.iter().any(|file| texts.get(file).is_some())
+            || texts.inside(&layout.folder).any(|(file, _)| file.ends_with(CHART));
         if !layout.gets_charts() && layout.unpacked.is_empty() && own.is_none() && without.is_empty() && !has_new_text {
             return Ok(Self { _scratch: None, chart: layout.folder.clone() });
         }
@@ -47,7 +48,7 @@ impl Copy {
     fn lay(layout: &Layout, instead: Instead<'_>, write: Write<'_>) -> io::Result<Self> {
         let scratch = Scratch::new()?;
         let chart = scratch.path().join(name_of(&layout.folder));
-        Draft { layout, without: instead.without, write }.lay(&layout.folder, &chart)?;
+        Draft { layout, instead, write }.lay(&layout.folder, &chart)?;
         if let Some(own) = instead.own {
             let values = chart.join("values.yaml");
             // It may have none.
@@ -94,13 +95,13 @@ type Write<'w> = &'w dyn Fn(&Path, &Path) -> io::Result<bool>;
 
 struct Draft<'d> {
     layout: &'d Layout,
-    without: &'d [PathBuf],
+    instead: Instead<'d>,
     write: Write<'d>,
 }
 
 impl Draft<'_> {
     fn lay(&self, from: &Path, to: &Path) -> io::Result<()> {
-        let Self { layout, without, write } = self;
+        let Self { layout, instead: Instead { without, texts, .. }, write } = self;
         std::fs::create_dir_all(to)?;
         for entry in std::fs::read_dir(from)?.flatten() {
             let (path, copy) = (entry.path(), to.join(entry.file_name()));
@@ -117,6 +118,7 @@ impl Draft<'_> {
                 // A lock file that names what is not there stops Helm.
                 Some("Chart.lock" | "requirements.lock") if layout.gets_charts() => {}
                 Some("values.yaml") if without.contains(&path) => {}
+                Some(CHART) if texts.get(&path).is_some() => std::fs::write(&copy, &*texts.read(&path)?)?,
                 _ => link(&path, &copy)?,
             }
         }

@@ -1,6 +1,6 @@
 //! Charts as they were in a revision. Nothing is checked out: Helm gets the old texts in place of today's.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 
 use super::{Planned, Rendered};
@@ -37,7 +37,7 @@ impl Rendered<'_> {
                 renderings.push(same.clone());
                 return false;
             }
-            changed.iter().all(|file| planned.can_undo(Path::new(file), &then(file)))
+            changed.iter().all(|file| planned.can_undo(Path::new(file), &then(file), &known))
         });
         renderings.extend(plan.render());
         renderings
@@ -45,19 +45,21 @@ impl Rendered<'_> {
 }
 
 impl Planned {
-    /// Whether Helm can be given what a file said, or does as well without.
-    fn can_undo(&self, file: &Path, then: &str) -> bool {
-        let Self { layout, given, .. } = self;
+    /// Whether Helm can be given what a file said, or does as well without. `known` has the files of all renderings.
+    fn can_undo(&self, file: &Path, then: &str, known: &BTreeSet<PathBuf>) -> bool {
+        let layout = &self.layout;
         if file.ends_with(CHART) {
             let matters = |line: &&str| !line.starts_with("version:") && !line.starts_with("appVersion:");
             let is_same = |now: String| now.lines().filter(matters).eq(then.lines().filter(matters));
             return std::fs::read_to_string(file).is_ok_and(is_same);
         }
-        let values = layout.values.iter().map(|(file, _)| file).chain(given.all_files());
+        if layout.templates.iter().chain(layout.values.iter().map(|(file, _)| file)).any(|own| own == file) {
+            return true;
+        }
         let within = file.strip_prefix(&layout.folder).map(slashes).unwrap_or_default();
-        layout.templates.iter().chain(values).any(|known| known == file)
-            || file.extension().is_some_and(|ending| ending == "md")
-            || within.starts_with("ci/")
-            || helm::is_for_environment(&within)
+        let reads_files = |template| std::fs::read_to_string(template).is_ok_and(|text| text.contains(".Files"));
+        let may_be_read = || layout.is_around(file) && layout.templates.iter().any(reads_files);
+        let has_values = known.contains(file) || helm::is_for_environment(&within);
+        has_values && file.is_file() && !may_be_read() || file.extension().is_some_and(|ending| ending == "md")
     }
 }

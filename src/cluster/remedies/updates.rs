@@ -226,6 +226,7 @@ impl Cluster<'_> {
         self.may_need_turns(workload)
             || self.is_under_quota(workload)
             || self.is_large(workload)
+            || self.counts_on_domains(workload)
             || self.template_of(workload).is_some_and(is_open)
     }
 
@@ -255,11 +256,7 @@ impl Cluster<'_> {
             _ if !alone && self.may_have_one_ready(workload) => {
                 ("set `maxUnavailable: 1`, if pods that do not lead get Ready, too".to_owned(), None)
             }
-            None if !alone
-                && (numbers.surge == 0 || self.may_lack_room(workload) || self.counts_on_domains(workload)) =>
-            {
-                one_less()
-            }
+            None if !alone && (numbers.surge == 0 || self.may_lack_room(workload)) => one_less(),
             // Several pods may still go one by one.
             Some(_) if !alone => one_less(),
             Some(obstacle) if matches!(obstacle.need, Need::Turn) => {

@@ -8,30 +8,35 @@ const REQUIRED: &str = "required \"";
 /// What would make a number or a truth of a placeholder.
 const CONVERSIONS: &[&str] = &["atoi", "eq", "float64", "int", "int64", "ne", "ternary"];
 
-/// A template that prints a placeholder where it misses such a value. All else stays at its place. A value that decides what
-/// rules look at is still required.
-pub fn with_placeholders(template: &str) -> Option<String> {
+/// One of all `templates` of a chart, with a placeholder where it would print such a value and misses it. All else stays at
+/// its place. A value that decides what rules look at is still required, and so is one that is also read without asking.
+pub fn with_placeholders(template: &str, templates: &[String]) -> Option<String> {
     let mut changed = template.to_owned();
-    for piece in pieces(template)?.iter().filter(|piece| matches!(piece.kind, Kind::Print | Kind::Assign)) {
+    for piece in pieces(template)?.iter().filter(|piece| piece.kind == Kind::Print) {
         let action = template.get(piece.text.clone())?;
+        let Some((before, rest)) = action.split_once(REQUIRED) else { continue };
+        let Some((message, behind)) = rest.split_once('"') else { continue };
         let line = template.get(..piece.place.start)?.rsplit('\n').next()?;
-        for (at, _) in action.match_indices(REQUIRED) {
-            let (before, call) = action.split_at_checked(at)?;
-            let Some((message, behind)) = call.get(REQUIRED.len()..)?.split_once('"') else { continue };
-            let (length, instead) = (call.len() - behind.len(), format!("default \"{}\"", placeholder(message)));
-            let is_call =
-                (before.is_empty() || before.ends_with([' ', '(', '|'])) && before.matches('"').count() % 2 == 0;
-            if is_call
-                && !message.ends_with('\\')
-                && instead.len() <= length
-                && ![line, before, behind].into_iter().any(decides)
-            {
-                let start = piece.text.start + at;
-                changed.replace_range(start..start + length, &format!("{instead:length$}"));
-            }
+        let is_call = (before.is_empty() || before.ends_with([' ', '(', '|'])) && before.matches('"').count() % 2 == 0;
+        let is_free = ![line, before, behind].into_iter().any(decides)
+            && key_in(behind).or_else(|| key_in(before)).is_some_and(|key| is_always_required(key, templates));
+        let call = piece.text.start + before.len()..piece.text.end - behind.len();
+        let (length, instead) = (call.len(), format!("default \"{}\"", placeholder(message)));
+        if is_call && is_free && !message.ends_with('\\') && instead.len() <= length {
+            changed.replace_range(call, &format!("{instead:length$}"));
         }
     }
     (changed != template).then_some(changed)
+}
+
+/// The first key of the values in an expression: `.Values.image.tag`.
+fn key_in(expression: &str) -> Option<&str> {
+    expression.get(expression.find(".Values.")?..)?.split([' ', ')', '|']).next()
+}
+
+fn is_always_required(key: &str, templates: &[String]) -> bool {
+    let mut lines = templates.iter().filter(|text| text.contains(key)).flat_map(|text| text.lines());
+    lines.all(|line| !line.contains(key) || line.contains(REQUIRED))
 }
 
 fn decides(text: &str) -> bool {
@@ -51,7 +56,9 @@ mod tests {
     fn only_free_text_gets_a_placeholder() {
         for (template, gets_one) in [
             (r#"image: web:{{ required "set the tag, s'il vous plaît" .Values.tag }}"#, true),
-            (r#"{{- $host := .Values.host | required "set the host" -}}"#, true),
+            (r#"{{- .Values.host | required "set the host" -}}"#, true),
+            (r#"{{ $size := required "set the size" .Values.size }}"#, false),
+            ("{{ required \"set the size\" .Values.size }}\n{{ if .Values.size }}", false),
             (r#"replicas: {{ required "set a number" .Values.pods }}"#, false),
             (r#"{{ required "set a number" .Values.pods | int }}"#, false),
             (r#"{{ required "set a number" .Values.httpPort }}"#, false),
@@ -60,7 +67,7 @@ mod tests {
             (r#"{{ required "set the \"tag\"" .Values.tag }}"#, false),
             (r#"{{ required "" .Values.tag }}"#, false),
         ] {
-            let length = super::with_placeholders(template).map(|changed| changed.len());
+            let length = super::with_placeholders(template, &[template.to_owned()]).map(|changed| changed.len());
             assert_eq!(length, gets_one.then_some(template.len()), "{template}");
         }
     }

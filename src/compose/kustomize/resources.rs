@@ -9,7 +9,6 @@ use super::load::{self, Kustomization, NamedAs, Unusable};
 use super::object::Object;
 use super::read::{Documents, Input};
 use super::state::{Level, State};
-use crate::compose::Open;
 use crate::compose::value::Node;
 use crate::model::{Problem, ProblemKind, is_token};
 use crate::source::Span;
@@ -28,7 +27,8 @@ impl<'s> Kustomize<'s> {
     pub(super) fn add_resource(&self, state: &mut State<'s>, entry: &Node<'s>, level: &Level<'_>) {
         let Some(written) = entry.as_str() else { return };
         if is_remote(written) {
-            state.leave(Open { is_inert: has_definitions(written), ..Open::adding(entry.place, "the network") });
+            state.open(entry.place, "the network");
+            state.open.last_mut().into_iter().for_each(|open| open.is_inert = has_definitions(written));
             return;
         }
         let Some(path) = self.at(level.folder, written) else {

@@ -13,7 +13,7 @@ const OF_VERSIONS: &[&str] = &["selector-volatile-label", "service-selects-versi
 
 impl Carrier<'_> {
     /// Whether a finding is about a version that a kustomization gives to all, and that no release changes: it is not that of
-    /// the image, or it is in a base while the overlay names the image.
+    /// the image, or it is in a base while the overlay names the image. Or it is that of a chart, and stays.
     pub(super) fn is_lasting_version(&self, rule: &str, finding: &Finding) -> bool {
         let location = |place: Span| self.project.file(self.world.origin(place).source).map(|it| it.source.location());
         let is_own = |location: &str| self.world.folder.as_deref() == Some(folder_of(location));
@@ -25,8 +25,25 @@ impl Carrier<'_> {
             _ => false,
         };
         let mut places = finding.related.iter().map(|label| label.span).chain([finding.span]);
-        let is_lasting =
+        let mut is_lasting =
             |recipe: &str| finding.severity == Some(Severity::Warning) || !is_own(recipe) && places.any(has_own_image);
-        OF_VERSIONS.contains(&rule) && location(finding.span).filter(|it| is_kustomization(it)).is_some_and(is_lasting)
+        let Some(file) = OF_VERSIONS.contains(&rule).then(|| location(finding.span)).flatten() else { return false };
+        if is_kustomization(file) {
+            return is_lasting(file);
+        }
+        finding.message.contains("chart: ") && self.is_packed_with_one_version(file)
+    }
+
+    /// Whether a pipeline gives the chart of a template the same version each time: `helm package web --version 1.0.0`.
+    fn is_packed_with_one_version(&self, template: &str) -> bool {
+        let chart = template.rsplit_once("/templates/").and_then(|(folder, _)| folder.rsplit('/').next());
+        let packs = |line: &str| {
+            let Some((_, rest)) = line.split_once("helm package ") else { return false };
+            let version = rest.split([' ', '=']).skip_while(|word| *word != "--version").nth(1);
+            rest.split([' ', '/']).any(|word| Some(word) == chart)
+                && !rest.contains("--app-version")
+                && version.is_some_and(|it| it.split('.').all(|number| number.parse::<u32>().is_ok()))
+        };
+        self.project.repositories.as_ref().is_some_and(|(all, _)| all.script_with(template, packs).is_some())
     }
 }

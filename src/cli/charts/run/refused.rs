@@ -23,9 +23,10 @@ impl Run<'_> {
         let absent: BTreeSet<&str> = absent_in(said).iter().flat_map(|all| all.split(',')).map(str::trim).collect();
         let templates = self.layout.templates.iter().cloned().zip(self.templates(self.layout));
         let (secrets, others): (Vec<_>, Vec<_>) = templates.partition(|(_, text)| helm::only_has_secrets(text));
-        let filled = others.iter().filter_map(|(file, text)| Some((file.clone(), helm::with_placeholders(text)?)));
+        let (files, others): (Vec<_>, Vec<String>) = others.into_iter().unzip();
+        let filled = files.into_iter().zip(&others);
+        let filled = filled.filter_map(|(file, text)| Some((file, helm::with_placeholders(text, &others)?)));
         let changed: Vec<_> = secrets.into_iter().map(|(file, _)| (file, String::new())).chain(filled).collect();
-        let others: Vec<String> = others.into_iter().map(|(_, text)| text).collect();
         let layout = self.layout.without(&absent, &others).filter(|_| !absent.is_empty() || !changed.is_empty());
         let Some(layout) = layout else { return Some((nothing, lasts)) };
         let texts = self.texts.with(changed);
@@ -49,30 +50,23 @@ impl Run<'_> {
             let mut documents = yaml::documents(&text).into_iter();
             let SyntaxError { span, message, help, related, .. } =
                 documents.find_map(|range| yaml::parse(*self.ids.get(file)?, &text, range).error)?;
-            let is_template = ["{{", "{%", "<%", "${", ": @", ": %", "***"].iter().any(|mark| text.contains(mark));
+            let is_template = ["{{", "{%", "<%", "$", ": @", ": %", "***"].iter().any(|mark| text.contains(mark));
             (!is_template).then_some(Problem { kind: ProblemKind::Syntax, span, message, help, related, repair: None })
         })
     }
 
-    /// Where a template is none, or prints no YAML with the very values that it is installed with.
+    /// Where a template is none, whatever the values are. What charts are made from need not be one yet.
     fn broken_template(&self, said: &str) -> Option<Problem> {
-        let given = self.given;
-        let is_as_installed = given.is_installed && !given.is_guess && !given.is_amended && given.lacks.is_empty();
+        const OF_SCAFFOLDS: &[&str] = &["<CHARTNAME>", "{%", "<%", "${{", "'{{", "cookiecutter"];
         // Another version of Helm may have the function.
-        let is_broken = said.starts_with("parse error at") && !said.ends_with("not defined")
-            || said.starts_with("YAML parse error on") && is_as_installed;
+        if !said.starts_with("parse error at") || said.ends_with("not defined") {
+            return None;
+        }
+        let text = self.texts.read(&self.layout.file_of(placed(said)?.0)?).ok()?;
         let (place, words) = self.locate(said);
+        let span = place.filter(|_| !OF_SCAFFOLDS.iter().any(|mark| text.contains(mark)))?;
         let message = format!("Helm refuses this template: {words}");
-        let help =
-            said.starts_with("YAML").then(|| "`helm template --debug` shows the lines that Helm counts".to_owned());
-        Some(Problem {
-            kind: ProblemKind::Syntax,
-            span: place.filter(|_| is_broken)?,
-            message,
-            help,
-            related: None,
-            repair: None,
-        })
+        Some(Problem { kind: ProblemKind::Syntax, span, message, help: None, related: None, repair: None })
     }
 
     /// What Helm says is wrong, at its place if it names one, and whether it will say so again.
