@@ -33,6 +33,7 @@
 - {name: longhorn-ui, source: "https://longhorn.io/docs/"}
 - {name: mailhog, source: "https://github.com/mailhog/MailHog"}
 - {name: mailpit, source: "https://mailpit.axllent.org/"}
+- {name: metabase, source: "https://www.metabase.com/docs/latest/"}
 - {name: mongo-express, source: "https://github.com/mongo-express/mongo-express"}
 - {name: netdata, source: "https://www.netdata.cloud/"}
 - {name: opensearch-dashboards, source: "https://opensearch.org/docs/latest/dashboards/"}

@@ -57,6 +57,8 @@ pub struct Folder {
     pub is_deep: bool,
     /// `directory.exclude` of Argo CD: a glob for the files in it that are not applied.
     pub exclude: Field<String>,
+    /// Whether `directory.include` picks files from it: Argo CD then builds no kustomization there.
+    pub is_picked_from: bool,
 }
 
 /// Objects by what they are called. Nothing, or `*`, stands for all.

@@ -127,6 +127,11 @@ fn delivered(file: &File, recipes: &Recipes, foreign: &BTreeSet<Span>) -> Vec<St
     paths.filter_map(|path| folder(file, recipes, &path.value)).collect()
 }
 
+/// Whether a file has single files applied, whatever kustomizations beside them say.
+fn only_picks(file: &File) -> bool {
+    folders(file).all(|folder| folder.is_picked_from)
+}
+
 /// The folders that the objects of all files have applied. An order is none that lies where another one has a folder built,
 /// if a kustomization there leaves it out, or whose folder is only named in a comment.
 pub(super) fn delivered_by_all<'f>(
@@ -139,7 +144,7 @@ pub(super) fn delivered_by_all<'f>(
     };
     let all: Vec<_> = files.map(folders).collect();
     let mut tellers: HashMap<&str, Vec<SourceId>> = HashMap::default();
-    for (file, folders, by_flux) in &all {
+    for (file, folders, by_flux) in all.iter().filter(|(file, ..)| !only_picks(file)) {
         for folder in folders.iter().chain(by_flux) {
             tellers.entry(folder).or_default().push(file.id);
         }

@@ -20,7 +20,13 @@ pub(super) fn flux(object: &Fields<'_, '_>) -> Delivery {
     let source = source.filter(|source| source.text("kind").known().is_some_and(|kind| kind == "GitRepository"));
     let repository = source.map_or(Field::Absent, |source| source.text("name"));
     Delivery {
-        folders: vec![Folder { path: spec.text("path"), repository, is_deep: true, exclude: Field::Absent }],
+        folders: vec![Folder {
+            path: spec.text("path"),
+            repository,
+            is_deep: true,
+            exclude: Field::Absent,
+            is_picked_from: false,
+        }],
         changes,
         patches_pods: patches_pods(&spec),
         ..Delivery::default()
@@ -49,8 +55,10 @@ pub(super) fn argo(object: &Fields<'_, '_>) -> Delivery {
     let folder = |source: &Fields<'_, '_>| {
         let directory = source.fields("directory", &CUSTOM);
         let exclude = directory.as_ref().map_or(Field::Absent, |directory| directory.text("exclude"));
+        let is_picked_from =
+            directory.as_ref().is_some_and(|it| it.text("include").known().is_some_and(|glob| !glob.is_empty()));
         let is_deep = directory.is_some_and(|directory| directory.boolean("recurse").known() == Some(&true));
-        Folder { path: source.text("path"), repository: source.text("repoURL"), is_deep, exclude }
+        Folder { path: source.text("path"), repository: source.text("repoURL"), is_deep, exclude, is_picked_from }
     };
     let folders: Vec<Folder> = one.iter().chain(&many).map(folder).filter(|folder| !folder.path.is_absent()).collect();
     let options = spec.fields("syncPolicy", &CUSTOM).map(|policy| policy.known_texts("syncOptions"));

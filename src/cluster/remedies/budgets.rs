@@ -1,0 +1,171 @@
+//! How pods get a budget that lets one of them go at a time.
+
+use super::plain_labels;
+use crate::cluster::numbers::arithmetic::{Round, resolve};
+use crate::cluster::numbers::rollout::DEFAULT_PERCENT;
+use crate::cluster::platform::flagger::PRIMARY;
+use crate::cluster::platform::pin::Tie;
+use crate::cluster::relations::release::lasting;
+use crate::cluster::relations::select::{Match, matches};
+use crate::cluster::{Cluster, Distance, Feature, Limit, Of, WorkloadRef, budget};
+use crate::model::{Amount, Budget, Object, Selector, WorkloadKind};
+use crate::repair::{Repair, Value};
+
+impl Cluster<'_> {
+    /// How a workload without a budget gets one: in words, and as a change.
+    pub fn guard(&self, workload: WorkloadRef<'_>) -> (String, Option<Repair>) {
+        self.minding_spread([workload], self.guard_once_free(workload))
+    }
+
+    /// The same, once no spread constraint keeps its pods from other nodes.
+    pub fn guard_once_free(&self, workload: WorkloadRef<'_>) -> (String, Option<Repair>) {
+        let amount = self.pace_of(workload);
+        let help = format!("add a PodDisruptionBudget with `maxUnavailable: {amount}` that selects its pods");
+        // An operator that may not create one would fail at it, and do nothing else any more.
+        if let Some(recipe) = self.packed_by(workload.object) {
+            let who = format!("`{recipe}` puts these files into an image, and whatever applies them from there");
+            return (format!("{help}: {who} has to be allowed to create one"), None);
+        }
+        if self.has_only_leader_ready(workload) {
+            return (
+                format!("{help}, once pods that do not lead get Ready, too: else no drain takes the leader"),
+                None,
+            );
+        }
+        // Two budgets over one pod refuse every eviction.
+        if self.has_unread_budget(workload) {
+            return (format!("{help}, unless a template makes one for them"), None);
+        }
+        if self.has_canary(workload.object, workload.object.name()) {
+            return (format!("{help} as Flagger labels those that serve, with `{PRIMARY}` behind the name"), None);
+        }
+        let mut selected = workload.body.selector.iter().flat_map(|it| self.neighbours_selected(workload.object, it));
+        if let Some((job, ..)) = selected.find(|(other, ..)| other.is_job()) {
+            return (
+                format!(
+                    "{help}, by a label that those of {} lack, if need be a new one: with them it allows no eviction",
+                    job.title()
+                ),
+                None,
+            );
+        }
+        // While an evicted pod has nowhere to start, its budget lets no other one go.
+        match self.tie_of(workload) {
+            None => (format!("{help}, unless there is only one node"), self.new_budget(workload, &amount)),
+            Some(Tie::Volumes { apart: true }) => {
+                let waits = "each drain then waits until the node before is back, with the volume on it";
+                (format!("{help}: {waits}"), self.new_budget(workload, &amount))
+            }
+            Some(Tie::Volumes { apart: false }) => {
+                let ends = "their volumes stay where they are, and the drain of a node with two of them never ends";
+                (format!("{help}, once each of them has a node to itself: {ends}"), None)
+            }
+            Some(Tie::Company) => {
+                (format!("{help}, but only if the pods that its `podAffinity` requires run on several nodes"), None)
+            }
+            Some(Tie::Label(label)) => {
+                let ends = "the drain of the only one never ends";
+                (format!("{help}, but only if several nodes have the label `{label}`: {ends}"), None)
+            }
+        }
+    }
+
+    /// A budget that always lets one pod go, and never two; `None` where its pods cannot be counted or replaced, so that a drain
+    /// would wait all the same, and where the only one is meant to stay.
+    pub fn one_at_a_time(&self, repair: Repair, budget: Of<'_, Budget>) -> Option<Repair> {
+        let helps = self.counts_pods(budget) && self.held_under(budget).is_none() && !self.keeps_the_only_one(budget);
+        let spec = budget.spec.as_ref().filter(|_| helps)?.span;
+        match budget.limit() {
+            Limit::MinAvailable(_) => Some(repair.replace(spec, &["minAvailable"], "maxUnavailable", 1)),
+            Limit::MaxUnavailable(_) | Limit::Neither => Some(repair.set(spec, &["maxUnavailable"], 1)),
+            Limit::Unknown => None,
+        }
+    }
+
+    /// How many pods a new budget lets go: one, or as many as an update stops at once, up to a half. With fewer it would
+    /// promise what each update breaks.
+    fn pace_of(&self, workload: WorkloadRef<'_>) -> Amount {
+        let rollouts: Vec<_> = self.rollouts_of(workload).collect();
+        let is_brisk = rollouts.iter().any(|it| it.unavailable > 1)
+            && rollouts.iter().all(|it| 2 * it.unavailable <= it.replicas)
+            && workload.kind == WorkloadKind::Deployment
+            && !self.may_vote(workload);
+        let written = workload.strategy.rolling.as_ref().and_then(|rolling| rolling.max_unavailable.known());
+        // An update rounds a share down, a budget up.
+        let is_small =
+            |share| rollouts.iter().all(|it| resolve(share, it.replicas, Round::Up) <= Some(it.replicas / 2));
+        match written.unwrap_or(&DEFAULT_PERCENT) {
+            _ if !is_brisk => Amount::Count(1),
+            share @ Amount::Percent(_) if is_small(share) => share.clone(),
+            _ => Amount::Count(rollouts.iter().map(|it| it.unavailable).min().unwrap_or(1).max(1)),
+        }
+    }
+
+    /// A budget behind a workload, for the pods that the workload selects; `None` where that selects the pods of
+    /// others, too: they would share the budget, or a Job would keep it from being counted.
+    fn new_budget(&self, workload: WorkloadRef<'_>, pace: &Amount) -> Option<Repair> {
+        let selector = workload.body.selector.as_ref()?;
+        let written = plain_labels(selector)?;
+        // A workload that does not select its own pods is refused, and a budget like it would guard nothing.
+        if matches(selector, &self.template_of(workload)?.labels) != Match::Yes {
+            return None;
+        }
+        if !self.has(Feature::PolicyV1)
+            || workload.object.name().is_empty()
+            || workload.object.metadata.namespace.is_unknown()
+            || self.selects_others(workload, selector)
+        {
+            return None;
+        }
+        let name = self.budget_name(workload)?;
+        // The next release has other labels, and the budget would guard its pods no more. What is called `…-v2` runs beside
+        // other versions, which have budgets of their own.
+        let is_version = |word: &str| word.strip_prefix('v').is_some_and(|number| number.parse::<u32>().is_ok());
+        let is_one_of_several = workload.object.name().split(['-', '.']).any(is_version);
+        let lasting = Some(lasting(selector)).filter(|it| !is_one_of_several && !self.selects_others(workload, it));
+        let labels = lasting.as_ref().and_then(plain_labels).unwrap_or(written);
+        let mut metadata = vec![("name".to_owned(), Value::from(name))];
+        metadata.extend(workload.object.namespace().map(|namespace| ("namespace".to_owned(), namespace.into())));
+        let amount = match pace {
+            Amount::Count(pods) => (*pods).into(),
+            share => share.to_string().into(),
+        };
+        let mut spec = vec![("maxUnavailable", amount)];
+        if self.has(Feature::UnhealthyPodEvictionPolicy) && !self.may_vote(workload) {
+            spec.push(("unhealthyPodEvictionPolicy", "AlwaysAllow".into()));
+        }
+        spec.push(("selector", Value::map([("matchLabels", labels)])));
+        let budget = Value::map([
+            ("apiVersion", "policy/v1".into()),
+            ("kind", "PodDisruptionBudget".into()),
+            ("metadata", Value::Map(metadata)),
+            ("spec", Value::map(spec)),
+        ]);
+        let repair = Repair::risky(format!("add a PodDisruptionBudget for {}", workload.title()));
+        Some(repair.append(workload.object.span, budget))
+    }
+
+    /// A name for a workload's budget: its own, with its kind where a workload of another kind has the same. None if a
+    /// budget near by has that name: of two, the one that is applied last replaces the other.
+    fn budget_name(&self, workload: WorkloadRef<'_>) -> Option<String> {
+        let own = workload.object;
+        let is_beside =
+            |other: &Object| self.share_namespace(other, own) && self.distance(other, own) <= Distance::Near;
+        let is_namesake = |other: WorkloadRef<'_>| other.kind != workload.kind && is_beside(other.object);
+        let name = if self.workloads_named(own.name()).any(is_namesake) {
+            format!("{}-{}", own.name(), own.kind.value.to_lowercase())
+        } else {
+            own.name().to_owned()
+        };
+        let mut budgets = self.linked(self.lookup().named(&name), budget);
+        let is_taken = budgets.any(|budget| budget.object.name() == name && is_beside(budget.object));
+        (!is_taken).then_some(name)
+    }
+
+    /// Whether a workload's selector may match pods of others near by. Not of its own variants, which take its place.
+    pub(super) fn selects_others(&self, workload: WorkloadRef<'_>, selector: &Selector) -> bool {
+        let own =
+            |other: &WorkloadRef<'_>| other.kind == workload.kind && other.object.name() == workload.object.name();
+        self.neighbours_selected(workload.object, selector).any(|(other, ..)| !own(&other))
+    }
+}
