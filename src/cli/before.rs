@@ -96,8 +96,8 @@ impl Before<'_> {
         let ids = changed.iter().map(|file| (file.source().location(), file.id())).collect();
         let mut old = self.old_files(difference, &ids, files.len(), &texts, &settings);
         for file in old.iter_mut().filter(|file| of_charts.contains(Path::new(file.source().location()))) {
-            let text = texts.get(file.source().location());
-            text.into_iter().for_each(|text| file.keep_text(String::from_utf8_lossy(text).into_owned()));
+            let Some(text) = texts.get(file.source().location()) else { continue };
+            file.keep_text(String::from_utf8_lossy(text).into_owned());
         }
         then.retain(|file| settings.includes(file.source().location()));
         then.extend(&old);

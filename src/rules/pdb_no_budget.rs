@@ -3,10 +3,9 @@ use crate::finding::Finding;
 use crate::repair::Repair;
 
 pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
-    for budget in cluster.budgets() {
+    for budget in cluster.budgets().filter(|budget| !cluster.guards_only_daemons(*budget)) {
         let Limit::Neither = budget.limit() else { continue };
-        let Some(spec) = budget.spec.as_ref().filter(|_| budget.selects() && !cluster.guards_only_daemons(budget))
-        else {
+        let Some(spec) = budget.spec.as_ref().filter(|_| budget.selects()) else {
             continue;
         };
         out.push(

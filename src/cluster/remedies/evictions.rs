@@ -107,13 +107,11 @@ impl Cluster<'_> {
 
     /// How a budget that lets all pods go comes to keep some: in words, and as a change.
     pub fn tighten(&self, budget: Of<'_, Budget>) -> (String, Option<Repair>) {
-        match self.held_under(budget) {
-            Some(advice) => (advice, None),
-            None => {
-                let repair = self.one_at_a_time(Repair::risky("write `maxUnavailable: 1`"), budget);
-                self.minding_spread(self.workloads_of_budget(budget), (self.one_at_a_time_advice(budget), repair))
-            }
+        if let Some(advice) = self.held_under(budget) {
+            return (advice, None);
         }
+        let repair = self.one_at_a_time(Repair::risky("write `maxUnavailable: 1`"), budget);
+        self.minding_spread(self.workloads_of_budget(budget), (self.one_at_a_time_advice(budget), repair))
     }
 
     /// Whether an eviction may cost the pods of a workload more than requests: work that takes long, or what they keep.
