@@ -133,7 +133,7 @@ impl Cluster<'_> {
         let by_itself =
             service.kind.known().is_some_and(|kind| kind == "ExternalName") || service.object.metadata.owned;
         // Those of the control plane: kubeadm and the provider make their pods.
-        let of_the_system = service.object.namespace() == Some("kube-system");
+        let of_the_system = service.object.namespace() == Some("kube-system") && !self.names_own_pods(service.id);
         let Some(selector) = service.body.selector.as_ref().filter(|selector| !selector.is_empty()) else {
             return false;
         };
@@ -159,10 +159,11 @@ impl Cluster<'_> {
             return false;
         };
         let Some(selector) = selector else { return false };
-        let mut names = selector.wanted().filter(|(key, _)| NAMING.contains(key));
-        names.any(|(_, wanted)| {
-            let is_slip =
-                |near| matches!(near, NearMiss::OneLabel { actual: Some(it), .. } if is_slip_for(object, wanted, &it));
+        selector.wanted().filter(|(key, _)| NAMING.contains(key)).any(|(_, wanted)| {
+            let is_slip = |near| {
+                let NearMiss::OneLabel { actual: Some(own), .. } = near else { return false };
+                is_slip_for(object, wanted, &own) || object.name() == own && is_misspelled(wanted, &own)
+            };
             has_pods || self.near_misses(object, selector).any(is_slip)
         })
     }
