@@ -17,6 +17,7 @@ mod placeholder;
 mod pod;
 mod probe;
 mod quantity;
+mod quota;
 mod read;
 mod scaling;
 mod selector;
@@ -43,7 +44,9 @@ pub use pod::{
     Request, SpreadConstraint, Storage, Term, Toleration, Volume,
 };
 pub use probe::{Action, Actions, Hook, Probe};
+pub(crate) use quantity::as_quantity;
 pub use quantity::thousandths;
+pub use quota::Quota;
 pub use read::{Problem, ProblemKind, read_item, read_kustomization, read_object};
 pub(crate) use scaling::scales_pods;
 pub use scaling::{Autoscaler, AutoscalerKind, Budget, TargetRef, Trigger, VerticalAutoscaler};
@@ -88,7 +91,7 @@ impl Object {
             Body::ApiService(_)
                 | Body::Delivery(_)
                 | Body::Gateway(_)
-                | Body::Quota
+                | Body::Quota(_)
                 | Body::StorageClass(_)
                 | Body::PriorityClass(_)
                 | Body::Other
@@ -173,8 +176,8 @@ pub enum Body {
     Volume(PersistentVolume),
     /// `StorageClass`: it says where volumes can be, and no rule speaks of it.
     StorageClass(StorageClass),
-    /// `ResourceQuota`: it may leave no room for one more pod, and no rule speaks of it.
-    Quota,
+    /// `ResourceQuota`: it may leave no room for one more pod.
+    Quota(Quota),
     /// `PriorityClass`: it says which pods give way to others, and no rule speaks of it.
     PriorityClass(PriorityClass),
     /// `Namespace`

@@ -78,6 +78,7 @@ mod progress_deadline_too_short;
 mod publish_not_ready_addresses;
 mod quorum_even_replicas;
 mod quorum_pdb_too_loose;
+mod quota_too_small;
 mod readiness_probe_grace_period;
 mod recreate_downtime;
 mod replicas_fight_autoscaler;
@@ -1082,6 +1083,18 @@ pub static RULES: &[Rule] = &[
         replaces: &["missing-pdb"],
         page: include_str!("../rules/quorum-pdb-too-loose.md"),
         check: quorum_pdb_too_loose::check,
+    },
+    Rule {
+        id: "quota-too-small",
+        summary: "A ResourceQuota has no room for the pod that an update starts first",
+        group: Group::Rollout,
+        severity: Severity::Error,
+        enabled: true,
+        fix: None,
+        since: "0.1.0",
+        replaces: &[],
+        page: include_str!("../rules/quota-too-small.md"),
+        check: quota_too_small::check,
     },
     Rule {
         id: "readiness-probe-grace-period",

@@ -262,6 +262,8 @@ pub struct Container {
     pub devices: Vec<Spanned<String>>,
     /// `resources.requests`, or the limits that stand for them.
     pub requests: Vec<Request>,
+    /// `resources.limits`
+    pub limits: Vec<Request>,
     /// A request above the limit of the same resource: both, as `cpu: 2`.
     pub overrun: Option<Box<[Spanned<String>; 2]>>,
 }

@@ -35,9 +35,30 @@ pub fn thousandths(text: &str) -> Option<i64> {
     Some(if is_whole { whole } else { product.ceil() } as i64)
 }
 
+/// Thousandths as one writes them: `1500m`, `3`, and for what comes to a mebibyte or more, `768Mi`.
+pub(crate) fn as_quantity(thousandths: i64) -> String {
+    const UNITS: [(&str, i64); 4] = [("Gi", 1 << 30), ("Mi", 1 << 20), ("G", 1_000_000_000), ("M", 1_000_000)];
+    let whole = thousandths / 1000;
+    match UNITS.iter().find(|(_, size)| whole > 0 && thousandths % (size * 1000) == 0) {
+        Some((unit, size)) => format!("{}{unit}", whole / size),
+        None if whole >= 1 << 20 => format!("{}Mi", (whole >> 20) + 1),
+        None if thousandths % 1000 == 0 => whole.to_string(),
+        None => format!("{thousandths}m"),
+    }
+}
+
 #[cfg(test)]
 mod tests {
-    use super::thousandths;
+    use super::{as_quantity, thousandths};
+
+    #[test]
+    fn quantities_are_written_short_and_never_too_small() {
+        let table =
+            [("0", "0"), ("1.5", "1500m"), ("2000m", "2"), ("2048Mi", "2Gi"), ("1.5G", "1500M"), ("1025Ki", "2Mi")];
+        for (text, expected) in table {
+            assert_eq!(thousandths(text).map(as_quantity).as_deref(), Some(expected));
+        }
+    }
 
     #[test]
     fn quantities_are_read_as_kubernetes_reads_them() {

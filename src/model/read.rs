@@ -5,6 +5,7 @@ mod kustomization;
 mod misplaced;
 mod pod;
 mod probe;
+mod quota;
 mod scaling;
 mod selector;
 mod service;
@@ -386,7 +387,7 @@ fn body(kind: Kind, object: &Fields<'_, '_>, metadata: &Metadata, api_version: &
         Kind::VerticalAutoscaler => Body::VerticalAutoscaler(Box::new(scaling::vertical(object))),
         Kind::Claim => Body::Claim(service::claim(object)),
         Kind::Volume => Body::Volume(service::volume(object)),
-        Kind::Quota => Body::Quota,
+        Kind::Quota => Body::Quota(quota::quota(object)),
         Kind::StorageClass => Body::StorageClass(StorageClass { provisioner: object.text("provisioner") }),
         Kind::PriorityClass => Body::PriorityClass(PriorityClass { value: object.int("value") }),
         Kind::Namespace => Body::Namespace(Namespace),

@@ -1,10 +1,15 @@
-use crate::cluster::{Cluster, Topology};
+use crate::cluster::{Cluster, Topology, WorkloadRef};
 use crate::finding::{Finding, Severity};
+use crate::model::Term;
 use crate::words::count;
 
 pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
     for workload in cluster.workloads() {
         let Some((topology, term)) = cluster.keeps_apart(workload) else { continue };
+        if cluster.surges_on_nodes(workload) && topology == Topology::Node {
+            out.push(on_each_node(cluster, workload, term));
+            continue;
+        }
         let (least, place) = match topology {
             Topology::Node => (3, "node"),
             Topology::Zone => (3, "zone"),
@@ -45,4 +50,13 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
             Topology::Region => finding.severity(Severity::Error),
         });
     }
+}
+
+fn on_each_node(cluster: &Cluster, workload: WorkloadRef<'_>, term: &Term) -> Finding {
+    let why = "the new pod may not be on the node of the old one, which stays until then";
+    Finding::at(term.place.place(), format!("an update of {} never ends: {why}", workload.title()))
+        .label("old and new pods may not share a node")
+        .help(cluster.apart_advice(workload, 1))
+        .severity(Severity::Error)
+        .about(workload.subject())
 }

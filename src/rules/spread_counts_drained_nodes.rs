@@ -19,7 +19,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
             }
             // Pods that may move come together on the nodes that are left, and the next drain takes them at once.
             if cluster.certainly_without_budget(workload) {
-                let (guard, budget) = cluster.guard_once_free(workload);
+                let (guard, budget) = cluster.guard_once_free(workload, constraint);
                 help = format!("{help}; and {guard}: pods that share a node then go one by one");
                 repair = repair.zip(budget).map(|(repair, budget)| repair.and(budget));
             }

@@ -30,6 +30,7 @@ const CLAIMS: &[(&str, &[&str])] = &[
             "antiaffinity-blocks-surge",
             "device-blocks-surge",
             "hostport-blocks-surge",
+            "quota-too-small",
             "rollout-paused",
             "statefulset-update-stalled",
             "strategy-never-rolls",

@@ -94,10 +94,9 @@ impl Cluster<'_> {
         let may_move = |template: &&PodTemplate| {
             several && self.keeps_apart(workload).is_none() && !template.spec.tolerations.iter().any(is_for_cordon)
         };
-        self.template_of(workload).filter(may_move).into_iter().flat_map(|template| {
-            template.spec.spread.iter().filter(|constraint| {
+        self.template_of(workload).filter(may_move).into_iter().flat_map(move |template| {
+            self.strict_constraints(workload).filter(|constraint| {
                 constraint.topology_key.known().is_some_and(|key| key == HOSTNAME)
-                    && constraint.when_unsatisfiable.known().is_some_and(|when| when == "DoNotSchedule")
                     && constraint.max_skew.known() == Some(&1)
                     && ignores_taints(constraint)
                     && constraint

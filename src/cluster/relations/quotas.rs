@@ -6,7 +6,7 @@ use foldhash::HashSet;
 
 use super::purpose::{Purpose, Purposes};
 use crate::cluster::{Cluster, WorkloadRef};
-use crate::model::{Body, Object};
+use crate::model::{Body, Object, Quota};
 
 /// The namespaces of a project that have a quota: whoever runs a cluster keeps those apart from the applications.
 #[derive(Clone, Default)]
@@ -15,7 +15,7 @@ pub(in crate::cluster) struct Quotas(Arc<HashSet<String>>);
 impl Quotas {
     /// As a quota says itself, or the kustomization of its folder.
     pub(in crate::cluster) fn of(objects: &[&Object], purposes: &Purposes) -> Self {
-        let is_quota = |it: &Object| matches!(it.body, Body::Quota) && purposes.of_file(it.span) < Purpose::Aside;
+        let is_quota = |it: &Object| matches!(it.body, Body::Quota(_)) && purposes.of_file(it.span) < Purpose::Aside;
         let folders: HashSet<&str> =
             objects.iter().filter(|it| is_quota(it)).map(|quota| purposes.folder(quota.span)).collect();
         let namespaces = objects.iter().filter_map(|object| match &object.body {
@@ -32,8 +32,20 @@ impl Quotas {
 impl Cluster<'_> {
     /// Whether a ResourceQuota may refuse a pod of a workload.
     pub(in crate::cluster) fn is_under_quota(&self, workload: WorkloadRef<'_>) -> bool {
-        let mut near = self.others_near(workload.object, &self.quotas, |body| matches!(body, Body::Quota));
         workload.object.namespace().is_some_and(|namespace| self.owner.with_quota.0.contains(namespace))
-            || near.any(|quota| self.share_namespace(quota, workload.object))
+            || self.quotas_near(workload).next().is_some()
+    }
+
+    /// Whether one may refuse a budget for it.
+    pub(in crate::cluster) fn has_quota_of_budgets(&self, workload: WorkloadRef<'_>) -> bool {
+        self.quotas_near(workload).flat_map(|it| &it.hard).any(|(name, _)| name == "count/poddisruptionbudgets.policy")
+    }
+
+    fn quotas_near<'c>(&'c self, workload: WorkloadRef<'c>) -> impl Iterator<Item = &'c Quota> {
+        let near = self.others_near(workload.object, &self.quotas, |body| matches!(body, Body::Quota(_)));
+        near.filter_map(move |object| match &object.body {
+            Body::Quota(quota) if self.share_namespace(object, workload.object) => Some(quota),
+            _ => None,
+        })
     }
 }

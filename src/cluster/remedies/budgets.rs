@@ -8,17 +8,22 @@ use crate::cluster::platform::pin::Tie;
 use crate::cluster::relations::release::lasting;
 use crate::cluster::relations::select::{Match, matches};
 use crate::cluster::{Cluster, Distance, Feature, Limit, Of, WorkloadRef, budget};
-use crate::model::{Amount, Budget, Object, Selector, WorkloadKind};
+use crate::model::{Amount, Budget, Object, Selector, SpreadConstraint, WorkloadKind};
 use crate::repair::{Repair, Value};
 
 impl Cluster<'_> {
     /// How a workload without a budget gets one: in words, and as a change.
     pub fn guard(&self, workload: WorkloadRef<'_>) -> (String, Option<Repair>) {
-        self.minding_spread([workload], self.guard_once_free(workload))
+        self.minding_spread([workload], self.plain_guard(workload))
     }
 
-    /// The same, once no spread constraint keeps its pods from other nodes.
-    pub fn guard_once_free(&self, workload: WorkloadRef<'_>) -> (String, Option<Repair>) {
+    /// The same, once a spread constraint no longer keeps its pods from other nodes.
+    pub fn guard_once_free(&self, workload: WorkloadRef<'_>, freed: &SpreadConstraint) -> (String, Option<Repair>) {
+        let is_the_last = self.stalling_constraints(workload).all(|other| std::ptr::eq(other, freed));
+        if is_the_last { self.plain_guard(workload) } else { self.guard(workload) }
+    }
+
+    fn plain_guard(&self, workload: WorkloadRef<'_>) -> (String, Option<Repair>) {
         let amount = self.pace_of(workload);
         let help = format!("add a PodDisruptionBudget with `maxUnavailable: {amount}` that selects its pods");
         // An operator that may not create one would fail at it, and do nothing else any more.
@@ -48,6 +53,9 @@ impl Cluster<'_> {
                 ),
                 None,
             );
+        }
+        if let Some(room) = self.room_for_budget(workload) {
+            return (format!("{help}, once {room}"), None);
         }
         // While an evicted pod has nowhere to start, its budget lets no other one go.
         match self.tie_of(workload) {

@@ -1,6 +1,6 @@
 //! What has to come with a budget, or with strict spreading, so that drains still end.
 
-use crate::cluster::{Cluster, Feature, Of, WorkloadRef};
+use crate::cluster::{Cluster, Feature, Lack, Of, Topology, WorkloadRef};
 use crate::finding::Finding;
 use crate::model::Budget;
 use crate::repair::Repair;
@@ -44,6 +44,23 @@ impl Cluster<'_> {
             Some("pods then wait where there are fewer zones or nodes than `minDomains`".to_owned())
         } else {
             self.budgets_of(workload).next().and_then(|_| self.step_for_spread(workload))
+        }
+    }
+
+    /// What has to be so before a workload gets a budget: a pod that never starts would use it up.
+    pub(super) fn room_for_budget(&self, workload: WorkloadRef<'_>) -> Option<&'static str> {
+        let pods = self.replicas_of(workload).lowest?;
+        let usual_places = || match self.keeps_apart(workload)?.0 {
+            Topology::Node => None,
+            Topology::Zone => Some(3),
+            Topology::Region => Some(1),
+        };
+        if self.places_for(workload).or_else(usual_places).is_some_and(|places| places < pods) {
+            Some("each of them has a place apart from the others: while one is Pending, it allows no eviction")
+        } else if self.lacks_of(workload).any(Lack::is_overdrawn) {
+            Some("their ResourceQuota has room for all: while one is missing, it allows no eviction")
+        } else {
+            self.has_quota_of_budgets(workload).then_some("the ResourceQuota allows one more")
         }
     }
 

@@ -9,6 +9,8 @@ use crate::repair::Repair;
 const ONE_LESS: &str = "set `maxSurge: 0` and `maxUnavailable: 1`";
 /// What that is for, where a second pod might do harm.
 const SO_ALONE: &str = ", so that no two of its pods run at once";
+/// What it costs a DaemonSet.
+const GAP_ON_NODES: &str = ": each node is without its pod for a moment";
 
 impl Cluster<'_> {
     /// How an update goes on that waits for a port of a node.
@@ -58,6 +60,9 @@ impl Cluster<'_> {
 
     /// How an update goes on whose pods may not be near one another.
     pub fn apart_advice(&self, workload: WorkloadRef<'_>, pods: i64) -> String {
+        if workload.is_per_node() {
+            return format!("{ONE_LESS}{GAP_ON_NODES}");
+        }
         if pods == 1 && self.may_run_twice(workload).obstacle().is_some() {
             return self.stop_first_advice(workload, SO_ALONE);
         }
@@ -115,10 +120,16 @@ impl Cluster<'_> {
     /// How an update goes on that waits for a device of a node.
     pub fn device_advice(&self, workload: WorkloadRef<'_>, pods: i64) -> String {
         if workload.is_per_node() {
-            return "set `maxSurge: 0` and `maxUnavailable: 1`: each node is without its pod for a moment".to_owned();
+            return format!("{ONE_LESS}{GAP_ON_NODES}");
         }
         let or = "; or keep one free, or let an autoscaler add a node";
         if pods == 1 { self.stop_first_advice(workload, or) } else { format!("{ONE_LESS}{or}") }
+    }
+
+    /// How an update goes on in a full quota without a gap, behind other advice; or nothing.
+    pub fn within_quota_advice(&self, workload: WorkloadRef<'_>) -> String {
+        let may_spare_one = self.replicas_of(workload).lowest > Some(1) && !self.strategy_of(workload).keeps_old_pods();
+        if may_spare_one { format!(", or {ONE_LESS}") } else { String::new() }
     }
 
     /// What to do where several pods want one claim.

@@ -79,7 +79,9 @@ impl Cluster<'_> {
     /// Whether a repair may be offered for what it makes of a workload as a whole: no second pod where there may be but
     /// one, no update that stops all pods where none did, and none that may wait for ever.
     pub(crate) fn bears(&self, repair: &Repair) -> bool {
-        if repair.changes.iter().any(|change| self.is_misspelled(change)) || self.spells_harm(repair) {
+        if repair.changes.iter().any(|change| self.is_misspelled(change) || self.starts_refused_update(change))
+            || self.spells_harm(repair)
+        {
             return false;
         }
         let settings: Vec<Setting<'_>> = repair.changes.iter().flat_map(settings).collect();
@@ -125,6 +127,14 @@ impl Cluster<'_> {
         let waits = keeps_one && (self.may_have_one_ready(workload) || pods == 1 && is_tight())
             || self.has_only_leader_ready(workload) && !self.drops_all(after, pods_after);
         !(gap || more && has_no_room() || waits || is_crowded)
+    }
+
+    /// Whether a change makes new pods for which a quota has no room.
+    fn starts_refused_update(&self, change: &Change) -> bool {
+        let is_of_pods =
+            |it: &WorkloadRef<'_>| it.template.as_ref().is_some_and(|it| it.block.span.contains(change.base()));
+        !self.shortages().is_empty()
+            && self.workload_at(change.base()).filter(is_of_pods).is_some_and(|it| self.lacks_of(it).next().is_some())
     }
 
     /// Whether a change would add a field that is there by a wrong name: both would stay. First that gets its name.

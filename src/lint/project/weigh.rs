@@ -147,6 +147,7 @@ const LOSING: &[&str] = &[
     "database-without-volume",
     "device-blocks-surge",
     "long-job-default-grace",
+    "quota-too-small",
     "scale-down-cuts-work",
     "stop-time-exceeds-grace-period",
     "webhook-blocks-itself",

@@ -1,5 +1,7 @@
 //! Keys that the API does not know where they stand, and what was meant by them.
 
+use std::cell::LazyCell;
+
 use super::{At, DROPPED, Fields, REQUIRED, Reader, Schema, wording};
 use crate::model::fields::{Mapping, around_strings};
 use crate::model::placeholder;
@@ -22,6 +24,7 @@ impl Reader {
             self.wrong_collection(at, "a mapping");
             return None;
         }
+        let lost_label = LazyCell::new(|| behind_empty_selector(at.node));
         let mut misplaced: Vec<(String, Vec<(Entry<'_>, Advice)>)> = Vec::new();
         for entry in at.node.entries().filter(|entry| !mapping.knows(entry.key)) {
             let advice = match spelling::advice(entry.key, mapping, inner) {
@@ -48,9 +51,7 @@ impl Reader {
                     Advice::Replace("move what it holds to `securityContext` of the pod")
                 }
                 Some(advice) => advice,
-                None if follows_empty_selector(at.node, &entry) => {
-                    Advice::Replace("indent it below `selector`, which is empty")
-                }
+                None if *lost_label == Some(entry.key) => Advice::Replace("indent it below `selector`, which is empty"),
                 None => continue,
             };
             self.misspelled(at, mapping, &entry, &advice);
@@ -148,10 +149,11 @@ fn has_fields_beside(node: Node<'_>, mapping: &Mapping, entry: &Entry<'_>) -> bo
     entry.value.value() == Value::Null && next.is_some_and(|next| !mapping.knows(next.key))
 }
 
-/// Whether a key may be the first label of a Service's selector, which has none.
-fn follows_empty_selector(mapping: Node<'_>, entry: &Entry<'_>) -> bool {
-    let before = mapping.entries().take_while(|other| other.key != entry.key).last();
-    mapping.get("ports").is_some() && before.is_some_and(|it| it.key == "selector" && it.value.value() == Value::Null)
+/// The key that may be the first label of a Service's selector, which has none.
+fn behind_empty_selector(mapping: Node<'_>) -> Option<&str> {
+    mapping.get("ports")?;
+    let mut rest = mapping.entries().skip_while(|it| it.key != "selector" || it.value.value() != Value::Null);
+    rest.nth(1).map(|entry| entry.key)
 }
 
 /// A field of a mapping beside which another one is refused.

@@ -143,6 +143,7 @@ fn container(fields: &Fields<'_, '_>, pod: Node<'_>) -> Container {
         config_env: fields.each("envFrom", &CUSTOM).iter().filter_map(config_env).collect(),
         devices: resources.as_ref().map(devices).unwrap_or_default(),
         requests: resources.as_ref().map(requests).unwrap_or_default(),
+        limits: resources.as_ref().map(limits).unwrap_or_default(),
         overrun: resources.as_ref().and_then(overrun),
     }
 }
@@ -169,6 +170,11 @@ fn requests(resources: &Fields<'_, '_>) -> Vec<Request> {
         }
     }
     found
+}
+
+fn limits(resources: &Fields<'_, '_>) -> Vec<Request> {
+    let entries = resources.get("limits").into_iter().flat_map(|at| at.node.entries());
+    entries.filter_map(|it| Some(Request { resource: it.key.into(), thousandths: quantity(it.value)? })).collect()
 }
 
 fn overrun(resources: &Fields<'_, '_>) -> Option<Box<[Spanned<String>; 2]>> {

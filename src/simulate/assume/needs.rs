@@ -1,7 +1,6 @@
 //! What the pods of a manifest ask of a node.
 
-use std::collections::{BTreeMap, BTreeSet};
-
+use crate::cluster::pod_requests;
 use crate::model::{self, Expression, PodSpec};
 use crate::simulate::places::{HOSTNAME, ZONE};
 use crate::simulate::state::{Needs, Operator, Port, Requirement, Toleration};
@@ -9,7 +8,7 @@ use crate::simulate::state::{Needs, Operator, Port, Requirement, Toleration};
 /// What a pod asks of a node, but for other pods and volumes. Of the labels of nodes only names and zones are known.
 pub(super) fn plain_needs(spec: &PodSpec, is_live: bool) -> Needs {
     let mut needs = Needs { node: spec.node_name.known().cloned(), ..Needs::default() };
-    for (name, thousandths) in requests(spec) {
+    for (name, thousandths) in pod_requests(spec) {
         match name {
             "cpu" => needs.cpu = thousandths,
             "memory" => needs.memory = thousandths / 1000,
@@ -46,32 +45,6 @@ pub(super) fn plain_needs(spec: &PodSpec, is_live: bool) -> Needs {
     let wishes = spec.node_wishes.iter().map(|(weight, term)| (*weight, term.iter().filter_map(requirement).collect()));
     needs.node_wishes = wishes.filter(|(_, term): &(i64, Vec<Requirement>)| !term.is_empty()).collect();
     needs
-}
-
-/// What a pod asks for, in thousandths: its containers together, or the greediest of the init containers if that is more,
-/// unless the pod says it as a whole.
-/// Source: kubernetes `staging/src/k8s.io/component-helpers/resource/helpers.go`, `PodRequests`.
-fn requests(spec: &PodSpec) -> BTreeMap<&str, i64> {
-    let containers = || spec.containers.iter().chain(&spec.init_containers);
-    let names: BTreeSet<&str> = containers().flat_map(|one| &one.requests).map(|one| &*one.resource).collect();
-    let asks = |container: &model::Container, name: &str| {
-        container.requests.iter().find(|one| &*one.resource == name).map_or(0, |one| one.thousandths)
-    };
-    let sum = |name: &str| {
-        let (mut most, mut beside) = (0_i64, 0_i64);
-        for container in &spec.init_containers {
-            let own = asks(container, name);
-            if container.restart_policy.known().is_some_and(|policy| policy == "Always") {
-                beside = beside.saturating_add(own);
-            } else {
-                most = most.max(own.saturating_add(beside));
-            }
-        }
-        spec.containers.iter().fold(beside, |sum, container| sum.saturating_add(asks(container, name))).max(most)
-    };
-    let mut all: BTreeMap<&str, i64> = names.into_iter().map(|name| (name, sum(name))).collect();
-    all.extend(spec.requests.iter().map(|one| (&*one.resource, one.thousandths)));
-    all
 }
 
 /// The ports of the host that a pod takes.

@@ -1,0 +1,42 @@
+//! What a pod takes of CPU, memory and devices, in thousandths.
+//! Source: kubernetes `staging/src/k8s.io/component-helpers/resource/helpers.go`, `PodRequests` and `PodLimits`.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use crate::model::{Container, PodSpec, Request};
+
+/// What a pod asks for: as its containers do, unless it says so as a whole.
+pub(crate) fn pod_requests(spec: &PodSpec) -> BTreeMap<&str, i64> {
+    let mut all = of_containers(spec, |container| &container.requests);
+    all.extend(spec.requests.iter().map(|one| (&*one.resource, one.thousandths)));
+    all
+}
+
+/// Its limits, but for those that it may have as a whole.
+pub(super) fn pod_limits(spec: &PodSpec) -> BTreeMap<&str, i64> {
+    let mut all = of_containers(spec, |container| &container.limits);
+    all.retain(|name, _| spec.requests.iter().all(|one| &*one.resource != *name));
+    all
+}
+
+/// The containers together, or the greediest of the init containers if that is more.
+fn of_containers(spec: &PodSpec, amounts: fn(&Container) -> &[Request]) -> BTreeMap<&str, i64> {
+    let containers = spec.containers.iter().chain(&spec.init_containers);
+    let names: BTreeSet<&str> = containers.flat_map(amounts).map(|one| &*one.resource).collect();
+    let asks = |container: &Container, name: &str| {
+        amounts(container).iter().find(|one| &*one.resource == name).map_or(0, |one| one.thousandths)
+    };
+    let sum = |name: &str| {
+        let (mut most, mut beside) = (0_i64, 0_i64);
+        for container in &spec.init_containers {
+            let own = asks(container, name);
+            if container.restart_policy.known().is_some_and(|policy| policy == "Always") {
+                beside = beside.saturating_add(own);
+            } else {
+                most = most.max(own.saturating_add(beside));
+            }
+        }
+        spec.containers.iter().fold(beside, |sum, container| sum.saturating_add(asks(container, name))).max(most)
+    };
+    names.into_iter().map(|name| (name, sum(name))).collect()
+}

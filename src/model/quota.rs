@@ -1,0 +1,12 @@
+//! What a namespace may have.
+
+use super::Spanned;
+
+/// A ResourceQuota.
+#[derive(Clone, Debug, Default)]
+pub struct Quota {
+    /// `spec.hard`, in thousandths, as far as it is known.
+    pub hard: Vec<(String, Spanned<i64>)>,
+    /// Whether it only counts some of the pods of servers, or none: by their priority, say.
+    pub is_scoped: bool,
+}
