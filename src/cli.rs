@@ -27,6 +27,7 @@ mod progress;
 mod project;
 mod read;
 mod render;
+mod retired;
 mod rules;
 mod select;
 pub mod server;

@@ -40,7 +40,7 @@ pub(crate) fn seconds(duration: Duration) -> String {
 /// A step that replaces the pod which data are in, with what has to come before it.
 pub(crate) fn after_saving(step: &str) -> String {
     format!(
-        "first save the data outside of the pod, by a dump or a snapshot, for the change deletes them with it; then {step}"
+        "first save the data outside of the pod, by a dump or a snapshot to load afterwards, for the change deletes them with it; then {step}"
     )
 }
 

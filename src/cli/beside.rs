@@ -9,7 +9,7 @@ use foldhash::HashMap;
 
 use super::called;
 use super::paths::{context_of, name_of, slashes};
-use super::{programs, versions};
+use super::{programs, retired, versions};
 use crate::cluster::{Interpreter, Repositories, Repository, is_dockerfile, is_script};
 use crate::policy::Version;
 
@@ -51,6 +51,7 @@ pub(super) fn repositories(mut files: Vec<PathBuf>) -> Repositories {
     let (played_in, stoppers_in) = (once_a_folder(called::played_in), once_a_folder(called::stoppers_in));
     let commands_in = once_a_folder(called::commands_in);
     let one_node_in = once_a_folder(called::one_node_in);
+    let is_given_up = once_a_folder(retired::is_given_up);
     let applied_in = Arc::new(once_a_folder(called::applied_in));
     let applied_too = Arc::clone(&applied_in);
     let repositories = repositories
@@ -59,6 +60,7 @@ pub(super) fn repositories(mut files: Vec<PathBuf>) -> Repositories {
         .with_commands(move |manifest| called::commands_above(Path::new(manifest), &commands_in))
         .with_appliers(move |manifest| called::is_applied(Path::new(manifest), &*applied_in))
         .with_tellers_of_one_node(move |manifest| one_node_in(&context_of(Path::new(manifest).parent()?)?))
+        .with_given_up(move |manifest| Path::new(manifest).parent().is_some_and(&is_given_up))
         .with_old_clusters(old_clusters(makers));
     repositories.with_fillers(|manifest| programs::filler_of(Path::new(manifest))).with_listeners(listens)
 }

@@ -283,6 +283,7 @@ pub(super) static HTTP_GET: Mapping = Mapping::new(
 .requiring(&["port"]);
 pub(super) static HTTP_HEADER: Mapping = Mapping::new(&["name", "value"], &[]).requiring(&["name"]);
 pub(super) static TCP_SOCKET: Mapping = Mapping::new(&["host", "port"], &[(&PROBE, "the probe beside `tcpSocket`")])
+    .without(&[("path", "only `httpGet` has it"), ("scheme", "only `httpGet` has it")])
     .requiring(&["port"]);
 pub(super) static GRPC: Mapping = Mapping::new(&["mode", "port", "service"], &[(&PROBE, "the probe beside `grpc`")])
     .requiring(&["port"]);

@@ -17,7 +17,9 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
                 format!("give {title} the port {asked}: its pods listen there, and on none that it leads to")
             }
             (Some(number), _) => format!("ask for port {number}, the one that {title} has for its pods"),
-            (None, Some(protocol)) => format!("add a port with `protocol: {protocol}` to {title}: it has none"),
+            (None, Some(protocol)) => format!(
+                "add the port {asked} with `protocol: {protocol}` to {title}, and a `targetPort` where its pods listen"
+            ),
             (None, None) => match lost.other_protocol() {
                 Some(name) => {
                     format!("give {title} a port for HTTP, or name another Service: `{name}` is for something else")

@@ -17,13 +17,19 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         let raise = format!("raise the quota to at least {}", needed.join(", "));
         let place = workload.replicas.place().unwrap_or_else(|| workload.head());
         let finding = if lack.is_overdrawn() {
-            Finding::at(place, format!("some pods of {who} are never made, and an evicted one may not come back: {numbers}"))
-                .label("more than the namespace may have")
-                .help(format!("{raise}, or ask for less"))
+            Finding::at(
+                place,
+                format!("some pods of {who} are never made, and an evicted one may not come back: {numbers}"),
+            )
+            .label("more than the namespace may have")
+            .help(format!("{raise}, or ask for less"))
         } else {
-            Finding::at(place, format!("an update of {who} never ends: {numbers}, and it needs {} more", as_quantity(lack.more)))
-                .label("no old pod goes first")
-                .help(raise + &cluster.within_quota_advice(workload))
+            Finding::at(
+                place,
+                format!("an update of {who} never ends: {numbers}, and it needs {} more", as_quantity(lack.more)),
+            )
+            .label("no old pod goes first")
+            .help(raise + &cluster.within_quota_advice(workload))
         };
         let finding = finding.because(lack.hard.place(), "no pod is made beyond this").about(workload.subject());
         out.push(if shortage.is_certain { finding } else { finding.severity(Severity::Warning) });

@@ -1,5 +1,6 @@
 use crate::cluster::{Cluster, Uncounted, Unspread, WorkloadRef, allow};
 use crate::finding::{Finding, Severity};
+use crate::model::Spanned;
 use crate::repair::Repair;
 
 pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
@@ -7,6 +8,10 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         let labels = cluster.template_of(workload).and_then(|template| template.labels.block.as_ref());
         let replicas = cluster.replicas_of(workload);
         let single = replicas.lowest == Some(1) && replicas.declared == Some(1);
+        for (key, meant) in cluster.keys_of_no_node(workload) {
+            let finding = by_no_label(workload, key, meant);
+            out.push(if single { finding.severity(Severity::Info) } else { finding });
+        }
         for spread in cluster.unspread(workload) {
             let (what, label, help) = match spread.why {
                 Uncounted::NoSelector => (
@@ -55,6 +60,14 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
             out.push(if harmless { finding.severity(Severity::Info) } else { finding });
         }
     }
+}
+
+fn by_no_label(workload: WorkloadRef<'_>, key: &Spanned<String>, meant: &str) -> Finding {
+    let why = "Kubernetes gives no node this label";
+    Finding::at(key.place(), format!("nothing spreads the pods of {} over `{}`: {why}", workload.title(), key.value))
+        .label("tells no nodes apart")
+        .help(format!("write `{meant}`; where the spreading is required, see first that each pod has a place, and one more during an update"))
+        .about(workload.subject())
 }
 
 /// The workload's own labels where none are written; else the one that differs.

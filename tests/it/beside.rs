@@ -956,3 +956,11 @@ fn a_container_that_others_share_by_an_anchor_is_left_to_its_author() {
         run(&project(&[("web.yaml", &web), ("service.yaml", SERVICE)]), &["--select", "missing-prestop-delay"]);
     assert!(out.contains("others share it by an anchor"), "{out}");
 }
+
+#[test]
+fn lines_that_are_cut_off_an_object_are_no_reason_to_drop_the_file() {
+    let cut = format!("{SERVICE}---\n  type: NodePort\n  type: ClusterIP\n");
+    let files = [("kustomization.yaml", "resources: [service.yaml]\n"), ("service.yaml", &*cut)];
+    let finding = first_finding("kustomization-refused", &files);
+    assert!(finding["help"].as_str().unwrap().contains("a `---` parts them"), "{finding}");
+}

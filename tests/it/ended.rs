@@ -295,3 +295,11 @@ fn an_application_ends_in_a_project_of_thousands_of_commits_too() {
         assert!(said.contains(&format!("{severity}[pdb-blocks-eviction] PodDisruptionBudget `{name}`")), "{said}");
     }
 }
+
+#[test]
+fn a_readme_may_say_that_a_project_has_ended() {
+    let folder = committed(None);
+    fs::write(folder.path().join("README.md"), "# Shop\n\nThis repository is archived.\n").unwrap();
+    let passes = |args: &[&str]| lameduck(folder.path(), args).output().unwrap().status.success();
+    assert_eq!([passes(&[]), passes(&["--since=HEAD~1"])], [true, false]);
+}

@@ -4,7 +4,9 @@ use super::surge::{HOSTNAME, looks_at_own_namespace};
 use crate::cluster::platform::flagger::PRIMARY;
 use crate::cluster::relations::select::{Match, matches, meets};
 use crate::cluster::{Cluster, Floor, WorkloadRef};
-use crate::model::{Expression, Labels, PodTemplate, Selector, SpreadConstraint, Term, Toleration, typing_mistakes};
+use crate::model::{
+    Expression, Field, Labels, PodTemplate, Selector, Spanned, SpreadConstraint, Term, Toleration, typing_mistakes,
+};
 use crate::source::Span;
 
 /// Spreading that does not count the pods that it should spread.
@@ -72,6 +74,25 @@ impl Cluster<'_> {
             |why: &Uncounted<'_>| matches!(why, Uncounted::Label { wanted, .. } if wanted.contains(PRIMARY));
         found.retain(|it| !(is_of_copy(&it.why) && self.has_canary(workload.object, workload.object.name())));
         found
+    }
+
+    /// The keys by which a workload spreads its pods, and that are no labels of nodes; each with the one that was probably meant.
+    /// Source: <https://kubernetes.io/docs/reference/labels-annotations-taints/>
+    pub fn keys_of_no_node<'c>(
+        &'c self,
+        workload: WorkloadRef<'c>,
+    ) -> impl Iterator<Item = (&'c Spanned<String>, &'static str)> {
+        let keys = self.template_of(workload).into_iter().flat_map(|PodTemplate { spec, .. }| {
+            let terms = spec.affinity.anti_required.iter().chain(&spec.affinity.anti_preferred);
+            spec.spread.iter().map(|it| &it.topology_key).chain(terms.map(|it| &it.topology_key))
+        });
+        keys.filter_map(Field::set).filter_map(|key| match key.value.split_once('/')? {
+            ("app.kubernetes.io", _) | ("topology.kubernetes.io", "hostname") | ("kubernetes.io", "host") => {
+                Some((key, HOSTNAME))
+            }
+            ("kubernetes.io", "zone") => Some((key, "topology.kubernetes.io/zone")),
+            _ => None,
+        })
     }
 
     /// Whether a workload's pods are kept apart: by a constraint, an anti-affinity, or a port of the host.

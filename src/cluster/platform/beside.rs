@@ -24,7 +24,7 @@ type Teller = dyn Fn(&str) -> Option<String> + Send + Sync;
 /// The same for a workload of a name in that file.
 type Stopper = dyn Fn(&str, &str) -> Option<String> + Send + Sync;
 type Commands = dyn Fn(&str) -> Vec<Arc<[Command]>> + Send + Sync;
-type Applied = dyn Fn(&str) -> bool + Send + Sync;
+type Holds = dyn Fn(&str) -> bool + Send + Sync;
 type Versions = dyn Fn(&str) -> Option<Version> + Send + Sync;
 type Listens = dyn Fn(&str, Interpreter) -> Option<bool> + Send + Sync;
 
@@ -46,10 +46,11 @@ pub struct Repositories {
     player: Box<Teller>,
     stopper: Box<Stopper>,
     commands: Box<Commands>,
-    applied: Box<Applied>,
+    applied: Box<Holds>,
     listens: Box<Listens>,
     old_cluster: Box<Versions>,
     one_node: Box<Teller>,
+    given_up: Box<Holds>,
 }
 
 impl Repositories {
@@ -72,6 +73,7 @@ impl Repositories {
             listens: Box::new(|_, _| None),
             old_cluster: Box::new(|_| None),
             one_node: Box::new(|_| None),
+            given_up: Box::new(|_| false),
         }
     }
 
@@ -96,6 +98,17 @@ impl Repositories {
     /// The name of that document.
     pub(crate) fn teller_of_one_node(&self, location: &str) -> Option<String> {
         (self.one_node)(location)
+    }
+
+    /// Takes who tells whether the project around a location says that it is given up.
+    #[must_use]
+    pub fn with_given_up(self, given_up: impl Fn(&str) -> bool + Send + Sync + 'static) -> Self {
+        Self { given_up: Box::new(given_up), ..self }
+    }
+
+    /// Whether it does.
+    pub(crate) fn is_given_up(&self, location: &str) -> bool {
+        (self.given_up)(location)
     }
 
     /// Takes who finds the program that reads the manifest at a location, and changes it before it is applied.

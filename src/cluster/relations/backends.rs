@@ -149,7 +149,7 @@ impl Cluster<'_> {
                 && other.object.name() == name
                 && (other.selector.is_none() || other.ports.iter().any(|own| leads_to(own, port)))
                 && self.share_namespace(other.object, service.object)
-                && [route, service.object].iter().any(|one| self.distance(one, other.object) <= Distance::Near)
+                && [route, service.object].iter().any(|one| self.relations.scope.are_around(one, other.object))
         };
         !service.kind.is_unknown()
             && service.kind.known().is_none_or(|kind| kind != "ExternalName")

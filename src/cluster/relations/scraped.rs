@@ -19,15 +19,23 @@ impl Cluster<'_> {
 
     /// Whether the name of a Service says that it is for collectors, and no APIService says that it is a part of the API.
     fn is_called_for_metrics(&self, service: Of<'_, Service>) -> bool {
-        let leads_here = |object: &Object| {
+        is_for_metrics(service.object.name()) && self.apis_of(service).next().is_none()
+    }
+
+    /// Whether a Service is where autoscalers get their numbers. They ask again some seconds later.
+    pub(super) fn serves_metrics_api(&self, service: Of<'_, Service>) -> bool {
+        self.apis_of(service).any(|api| api.name().ends_with(".metrics.k8s.io"))
+    }
+
+    fn apis_of<'c>(&'c self, service: Of<'c, Service>) -> impl Iterator<Item = &'c Object> {
+        let leads_here = move |object: &&Object| {
             let Body::ApiService(api) = &object.body else { return false };
             let is_there = |namespace: &str| api.namespace.known().is_none_or(|named| named == namespace);
             api.service.known().is_some_and(|name| name == service.object.name())
                 && service.object.namespace().is_none_or(is_there)
         };
         let is_api = |body: &Body| matches!(body, Body::ApiService(_));
-        is_for_metrics(service.object.name())
-            && !self.others_near(service.object, &self.api_services, is_api).any(leads_here)
+        self.others_near(service.object, &self.api_services, is_api).filter(leads_here)
     }
 
     /// Whether a Service only offers the metrics of what is there for something else, and nothing in sight collects them.

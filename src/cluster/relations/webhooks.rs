@@ -96,11 +96,13 @@ impl Cluster<'_> {
         })
     }
 
-    /// Whether the API server is all that calls a workload, for admission webhooks. It hardly ever asks for more than a
+    /// Whether the API server is all that calls a workload, for admission webhooks or metrics. It hardly ever asks for more than a
     /// server can answer.
     pub fn answers_only_api_server(&self, workload: WorkloadRef<'_>) -> bool {
         let is_asked = |service: Of<'_, Service>| {
-            is_of_controller(service) || self.asked_by_webhooks.get_or_init(|| self.find_asked()).contains(&service.id)
+            is_of_controller(service)
+                || self.serves_metrics_api(service)
+                || self.asked_by_webhooks.get_or_init(|| self.find_asked()).contains(&service.id)
         };
         let is_webhook = |service: Of<'_, Service>| {
             self.is_inside(service) && service.traffic_ports().nth(1).is_none() && is_asked(service)

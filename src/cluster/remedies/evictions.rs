@@ -44,8 +44,13 @@ impl Cluster<'_> {
             self.share_to_spare(budget).unwrap_or(Amount::Count(1)),
             if is_added { NO_MINIMUM } else { "" }
         );
-        match only.and_then(|only| Some((self.more_pods(budget, only)?, only.workload.title()))) {
-            Some((more, title)) => format!("write {amount}, or {more} for {title}"),
+        match only.and_then(|only| Some((self.more_pods(budget, only)?, only.workload))) {
+            Some((more, workload)) => {
+                // What nobody calls looks for its work by itself.
+                let shares = self.exposure_of(workload).is_some() || self.elects_leader(workload);
+                let unless = if shares { "" } else { ", if two do not do the same work twice" };
+                format!("write {amount}, or {more} for {}{unless}", workload.title())
+            }
             None if numbers.expected == 1 => format!("write {amount}, which never blocks, and lets the only pod go"),
             None => format!("write {amount}, which never blocks"),
         }

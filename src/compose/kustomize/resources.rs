@@ -380,12 +380,18 @@ pub(super) fn objects<'s>(documents: &Documents<'s>, asked: Span, state: &mut St
     if !state.waits_for_program(documents, asked) {
         state.problems.extend(documents.errors.iter().cloned().map(super::syntax));
     }
-    for duplicate in &documents.duplicates {
+    // What is no object is told once.
+    let is_in_object = |place: Span| {
+        let begun = documents.values.partition_point(|value| value.place.start <= place.start);
+        documents.values.get(begun.wrapping_sub(1)).is_none_or(|it| it.get("kind").is_some())
+    };
+    for duplicate in documents.duplicates.iter().filter(|it| is_in_object(it.second)) {
         let problem = refused(duplicate.second, format!("`{}` is written twice", duplicate.key));
         let related = Some((duplicate.first, "it is here already".to_owned()));
         state.problems.push(help(Problem { related, ..problem }, "remove one of them"));
     }
     let mut found = Vec::new();
+    let has_objects = !documents.heads.is_empty() || documents.values.iter().any(|it| it.get("kind").is_some());
     let mut open: Vec<Node<'s>> = documents.values.iter().rev().cloned().collect();
     while let Some(value) = open.pop() {
         let said = |path: &[&str]| value.at(path).and_then(Node::scalar).map_or("", |text| text);
@@ -398,7 +404,12 @@ pub(super) fn objects<'s>(documents: &Documents<'s>, asked: Span, state: &mut St
             let problem = refused(value.place, "this is no object of Kubernetes: it has no `kind`");
             let related = (asked.source != value.place.source).then(|| (asked, "it is named here".to_owned()));
             let problem = Problem { related, ..problem };
-            state.problems.push(help(problem, "write `apiVersion` and `kind`, or take the file out of `resources`"));
+            let step = if has_objects {
+                "write `apiVersion` and `kind`, or move these lines into the object from which a `---` parts them"
+            } else {
+                "write `apiVersion` and `kind`, or take the file out of `resources`"
+            };
+            state.problems.push(help(problem, step));
         } else if said(&["metadata", "name"]).is_empty() && !kind.ends_with("List") {
             let place = value.get("metadata").map_or(value.place, |metadata| metadata.place);
             let problem = refused(place, format!("this {kind} has no `metadata.name`"));

@@ -28,6 +28,8 @@ pub struct Question<'q> {
     pub steady: BTreeSet<&'q str>,
     /// The folders whose kustomizations apply a file.
     pub appliers: &'q (dyn Fn(SourceId) -> Vec<&'q str> + Sync),
+    /// Those of projects that say that they are given up.
+    pub given_up: BTreeSet<&'q str>,
     /// All manifests that were read.
     pub manifests: Vec<&'q str>,
     /// A project without a change since this day has ended.
@@ -137,7 +139,9 @@ pub(super) fn settle(
         let mut folders = appliers(it.finding.span.source).into_iter().chain([folder_of(location(it))]);
         worlds.is_some_and(|worlds| folders.any(|folder| worlds.is_among_delivered(folder)))
     };
+    let is_given_up = |file: &&str| repositories.is_some_and(|all| all.is_given_up(file));
     let question = Question {
+        given_up: asked.iter().map(|it| location(it)).filter(is_given_up).collect(),
         steady: asked.iter().filter(|it| it.rule.id == COSTS_DATA || is_delivered(it)).map(|it| location(it)).collect(),
         refused: asked.iter().filter(|it| is_refused(it)).map(|it| location(it)).collect(),
         files: asked.iter().map(|diagnostic| (location(diagnostic), diagnostic.finding.span.source)).collect(),
@@ -152,7 +156,8 @@ pub(super) fn settle(
         let Some(since) = known.get(location(diagnostic)) else { continue };
         let source = sources.get(diagnostic.finding.span.source);
         let top = source.and_then(|source| source.location().get(..source.project)).unwrap_or("");
-        let has_ended = question.has_ended(top.trim_end_matches('/').rsplit('/').next().unwrap_or(""), *since);
+        let has_ended = question.given_up.contains(location(diagnostic))
+            || question.has_ended(top.trim_end_matches('/').rsplit('/').next().unwrap_or(""), *since);
         let is_told = || worlds.is_some_and(|worlds| worlds.is_told_to_build(diagnostic.finding.span.source));
         // Where a pipeline names each new image, manifests may well stay as they were first written.
         let is_deployed = || {
@@ -183,6 +188,7 @@ mod tests {
             files: BTreeMap::new(),
             refused: BTreeSet::new(),
             steady: BTreeSet::new(),
+            given_up: BTreeSet::new(),
             appliers: &|_| Vec::new(),
             manifests: Vec::new(),
             ended: day("2023-06-01"),

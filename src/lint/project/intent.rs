@@ -315,12 +315,13 @@ fn says_so<'t>(lines: impl Iterator<Item = (Span, &'t str)>) -> Option<Span> {
     sentences.find_map(blocks_on_purpose).or_else(|| protects_the_only_one(&words))
 }
 
-/// The place of a comment that wants a pod kept from drains, of which it says that it is the only one.
+/// The place of a comment that wants a pod kept from drains, of which it says that it is the only one, or worth the price.
 fn protects_the_only_one<P: Copy>(words: &[(P, &str)]) -> Option<P> {
     let text = words.iter().map(|(_, word)| word.to_lowercase()).collect::<Vec<_>>().join(" ");
     let is_open = ["todo", "fixme", "at least", "more than"].iter().any(|mark| text.contains(mark));
-    let is_said = ["drain protection", "prevent voluntary"].iter().any(|it| text.contains(it))
-        && ONE.iter().any(|one| text.contains(one));
+    let has = |some: &[&str]| some.iter().any(|it| text.contains(it));
+    let is_said = has(&["drain protection", "prevent voluntary"]) && has(ONE)
+        || has(&["will block"]) && has(&["drain"]) && has(&["trade-off", "tradeoff", "we accept"]);
     words.first().filter(|_| is_said && !is_open).map(|(place, _)| *place)
 }
 

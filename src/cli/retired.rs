@@ -1,0 +1,51 @@
+//! Projects whose README opens by saying that they are given up.
+
+use std::path::Path;
+
+use super::beside::read;
+use super::paths::context_of;
+
+/// Whether a folder is in such a project.
+pub(super) fn is_given_up(folder: &Path) -> bool {
+    const OPENING: usize = 6;
+    let readme = context_of(folder).and_then(|top| read(&top.join("README.md")));
+    readme.is_some_and(|text| text.lines().take(OPENING).any(says_so))
+}
+
+/// Whether a line says so of the whole project: by a sentence, by a tag in a heading, or by nothing else.
+fn says_so(line: &str) -> bool {
+    const OVER: &[&str] = &["archived", "decommissioned", "no longer maintained", "no longer used", "retired"];
+    let line = line.to_ascii_lowercase();
+    let words: Vec<&str> = line.split(|it: char| !it.is_alphanumeric()).filter(|it| !it.is_empty()).collect();
+    let said = match words.as_slice() {
+        ["this", "project" | "repo" | "repository", "is", rest @ ..]
+        | ["this", "project" | "repo" | "repository", "has", "been", rest @ ..] => rest.join(" "),
+        _ => String::new(),
+    };
+    let is_tag = |over: &str| {
+        line.starts_with("# ") && (line.contains(&format!("[{over}]")) || line.contains(&format!("({over})")))
+    };
+    let is_handed_on = said.contains("maintained by") || said.contains("used by") || said.contains("used for");
+    !is_handed_on
+        && OVER
+            .iter()
+            .any(|over| said.starts_with(over) || words.join(" ") == *over && line.starts_with('#') || is_tag(over))
+}
+
+#[cfg(test)]
+mod tests {
+    #[test]
+    fn only_what_is_said_of_the_whole_project_counts() {
+        for (line, is_over) in [
+            ("## NO LONGER USED", true),
+            ("# [Archived] Charts of the shop", true),
+            ("> **This repository has been retired**, see the new one.", true),
+            ("This project is no longer maintained by its first authors.", false),
+            ("# Search of archived mail", false),
+            ("- [Archived](#archived)", false),
+            ("The first cluster is retired.", false),
+        ] {
+            assert_eq!(super::says_so(line), is_over, "{line}");
+        }
+    }
+}
