@@ -52,6 +52,7 @@ use super::Open;
 use crate::model::{Problem, ProblemKind};
 use crate::source::SourceId;
 use crate::yaml::SyntaxError;
+pub(crate) use format::AS_PATH;
 
 /// The names that a kustomization's file may have.
 pub const FILE_NAMES: [&str; 3] = ["kustomization.yaml", "kustomization.yml", "Kustomization"];

@@ -34,6 +34,8 @@ pub struct PodSpec {
     pub active_deadline: Field<i64>,
     /// `restartPolicy`
     pub restart_policy: Field<String>,
+    /// `runtimeClassName`
+    pub runtime_class: Field<String>,
     /// `shareProcessNamespace`
     pub share_process_namespace: Field<bool>,
     /// `hostNetwork`

@@ -964,3 +964,12 @@ fn lines_that_are_cut_off_an_object_are_no_reason_to_drop_the_file() {
     let finding = first_finding("kustomization-refused", &files);
     assert!(finding["help"].as_str().unwrap().contains("a `---` parts them"), "{finding}");
 }
+
+#[test]
+fn patches_in_the_old_form_are_told_together() {
+    let recipe = "resources: [service.yaml]\npatches: [one.yaml, two.yaml]\n";
+    let files =
+        [("kustomization.yaml", recipe), ("service.yaml", SERVICE), ("one.yaml", SERVICE), ("two.yaml", SERVICE)];
+    let finding = first_finding("kustomization-refused", &files);
+    assert_eq!(finding["help"], "write `path: one.yaml`, and `path:` before the other files, too");
+}

@@ -91,6 +91,19 @@ impl Cluster<'_> {
             .or_else(mapped)
     }
 
+    /// Where a pod takes a GPU in a way that the scheduler does not count.
+    pub(in crate::cluster) fn uncounted_gpu(&self, workload: WorkloadRef<'_>) -> Option<Span> {
+        let spec = &self.template_of(workload)?.spec;
+        let takes_one = |variable: &&EnvVar| {
+            let is_some = |devices: &str| !["", "none", "void"].contains(&devices);
+            variable.name == "NVIDIA_VISIBLE_DEVICES" && variable.value.as_deref().is_some_and(is_some)
+        };
+        let by_variable = spec.containers.iter().flat_map(|it| &it.env).find(takes_one).map(|it| it.place);
+        let is_counted = || spec.containers.iter().any(|it| !it.devices.is_empty());
+        by_variable
+            .or_else(|| spec.runtime_class.set().filter(|it| it.value == "nvidia" && !is_counted()).map(Spanned::place))
+    }
+
     /// Where something is written that a second pod might do again, or want for itself, and what is so there.
     pub(in crate::cluster) fn sign_of_one(&self, workload: WorkloadRef<'_>) -> Option<(Span, &'static str)> {
         let template = self.template_of(workload)?;
@@ -129,6 +142,7 @@ impl Cluster<'_> {
         };
         self.containers(workload)
             .find_map(sign_in)
+            .or_else(|| Some((self.uncounted_gpu(workload)?, "one pod may take all the memory of a GPU")))
             .or_else(said)
             .or_else(address)
             .or_else(device)
@@ -227,12 +241,6 @@ fn sign_in(container: ContainerRef<'_>) -> Option<(Span, &'static str)> {
     let sole = SOLE.iter().find(|(program, behind, _)| {
         words().skip_while(|word| !word.ends_with(program)).any(|word| behind.contains(&word))
     });
-    // The scheduler does not count a GPU that a pod takes in this way.
-    let takes_gpu = |variable: &&EnvVar| {
-        let is_some = |devices: &str| !["", "none", "void"].contains(&devices);
-        variable.name == "NVIDIA_VISIBLE_DEVICES" && variable.value.as_deref().is_some_and(is_some)
-    };
-    let gpu = || Some((own.env.iter().find(takes_gpu)?.place, "one pod may take all the memory of a GPU"));
     let counts_one = |variable: &&EnvVar| {
         let name = variable.name.to_ascii_lowercase();
         let of = name.strip_suffix("_replicas").filter(|_| variable.value.as_deref() == Some("1"));
@@ -240,7 +248,7 @@ fn sign_in(container: ContainerRef<'_>) -> Option<(Span, &'static str)> {
     };
     let told = || Some((own.env.iter().find(counts_one)?.place, "it is told that it is the only one"));
     let set = || own.env.iter().find_map(|variable| Some((variable.place, sign_in_variable(variable)?)));
-    sole.map(|(.., why)| (container.title(), *why)).or_else(gpu).or_else(told).or_else(set)
+    sole.map(|(.., why)| (container.title(), *why)).or_else(told).or_else(set)
 }
 
 /// Whether a value, or a flag with its value, leads to a database that runs in the program itself.

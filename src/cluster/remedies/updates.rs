@@ -2,7 +2,7 @@
 
 use crate::cluster::relations::select::{Match, matches};
 use crate::cluster::{Cluster, Need, Obstacle, RolloutNumbers, ServerSideApplier, WorkloadRef};
-use crate::model::{PodTemplate, WorkloadKind, kubectl, resource};
+use crate::model::{Amount, PodTemplate, WorkloadKind, kubectl, resource};
 use crate::repair::Repair;
 
 /// How an update takes a pod before it starts another one.
@@ -181,8 +181,12 @@ impl Cluster<'_> {
         let rolling = workload.rolling_type();
         let is_several = self.replicas_of(workload).lowest > Some(1);
         // A pod more may find no room.
-        let is_tight =
-            || self.keeps_apart(workload).is_some() || self.is_under_quota(workload) || self.is_large(workload);
+        let is_tight = || {
+            self.keeps_apart(workload).is_some()
+                || self.is_under_quota(workload)
+                || self.is_large(workload)
+                || self.uncounted_gpu(workload).is_some()
+        };
         let one_by_one = || format!("write `type: {rolling}` and {ONE_LESS}, if two versions may run side by side");
         let obstacle = self.may_run_twice(workload).obstacle();
         match obstacle.filter(|obstacle| !matches!(obstacle.need, Need::Turn)) {
@@ -257,6 +261,7 @@ impl Cluster<'_> {
     /// How a rolling update that may stop all pods leaves one: in words, and as a change.
     pub fn keep_one(&self, workload: WorkloadRef<'_>, numbers: &RolloutNumbers) -> (String, Option<Repair>) {
         let alone = numbers.replicas == 1;
+        let written = workload.strategy.rolling.as_ref().and_then(|rolling| rolling.max_unavailable.known());
         let one_less = || {
             let words = "set `maxUnavailable: 1`".to_owned();
             let repair = workload.set_rolling(Repair::risky(words.as_str()), &[("maxUnavailable", 1)]);
@@ -296,6 +301,10 @@ impl Cluster<'_> {
             // Who forbids a pod more may have no room for it, and the update would wait for ever.
             None if numbers.surge == 0 || self.is_under_quota(workload) => {
                 ("set `maxUnavailable: 0` and `maxSurge: 1`, if there is always room for one more pod".to_owned(), None)
+            }
+            // Nobody writes that but to have the old pod out of the way.
+            None if alone && written == Some(&Amount::Percent(100)) => {
+                ("set `maxUnavailable: 0`, if two pods may run at once, and there is room for them".to_owned(), None)
             }
             None => {
                 let words = "set `maxUnavailable: 0`";

@@ -199,7 +199,7 @@ pub(super) fn items<'n, 's>(node: &'n Node<'s>, name: &str) -> &'n [Node<'s>] {
 }
 
 /// How the help for a path begins that stands where a mapping is wanted.
-pub(super) const AS_PATH: &str = "write `path: ";
+pub(crate) const AS_PATH: &str = "write `path: ";
 
 /// Removes what does not fit the format, and says so.
 pub(super) fn check<'s>(node: &mut Node<'s>, shape: &Shape, input: Input<'s>, problems: &mut Vec<Problem>) {

@@ -8,7 +8,7 @@ use foldhash::HashMap;
 use super::is_below;
 use super::paths::folder_of;
 use crate::cluster::is_kustomization;
-use crate::compose::kustomize::{FINDS_NOTHING, NO_KUSTOMIZATION, join};
+use crate::compose::kustomize::{AS_PATH, FINDS_NOTHING, NO_KUSTOMIZATION, join};
 use crate::lint::File;
 use crate::lint::file::duplicates;
 use crate::model::Problem;
@@ -21,6 +21,7 @@ const FEW: usize = 3;
 /// Tells problems by their causes.
 pub(super) fn tell<'f>(problems: &mut Vec<Problem>, files: &(impl Iterator<Item = &'f File> + Clone)) {
     sum_up_missing(problems);
+    sum_up_old_patches(problems);
     let by_id = LazyCell::new(|| files.clone().map(|file| (file.id, file)).collect::<HashMap<SourceId, &File>>());
     let by_folder = LazyCell::new(|| {
         let mut by_folder: BTreeMap<&str, Vec<&str>> = BTreeMap::new();
@@ -58,6 +59,21 @@ fn sum_up_missing(problems: &mut Vec<Problem>) {
             help.push_str("; so many have rather moved, and a sync that prunes deletes what is no longer named");
         }
         others > 0
+    });
+}
+
+/// Makes one problem of the patches that a kustomization names by their paths alone, as Kustomize 4 allowed.
+fn sum_up_old_patches(problems: &mut Vec<Problem>) {
+    const MORE: &str = ", and `path:` before the other files, too";
+    let is_old = |problem: &Problem| problem.help.as_deref().is_some_and(|help| help.starts_with(AS_PATH));
+    problems.dedup_by(|later, first| {
+        let is_same = is_old(first)
+            && is_old(later)
+            && (later.span.source, &later.message) == (first.span.source, &first.message);
+        if let Some(help) = first.help.as_mut().filter(|help| is_same && !help.ends_with(MORE)) {
+            help.push_str(MORE);
+        }
+        is_same
     });
 }
 

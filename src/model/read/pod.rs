@@ -71,6 +71,7 @@ pub(super) fn pod_spec(reader: &Reader, at: At<'_>) -> PodSpec {
         grace_period: fields.int("terminationGracePeriodSeconds"),
         active_deadline: fields.int("activeDeadlineSeconds"),
         restart_policy: fields.text("restartPolicy"),
+        runtime_class: fields.text("runtimeClassName"),
         share_process_namespace: fields.boolean("shareProcessNamespace"),
         host_network: fields.boolean("hostNetwork"),
         host_pid: fields.boolean("hostPID"),
