@@ -25,7 +25,7 @@ pub use numbers::countable::Uncountable;
 pub use numbers::moving::{Reach, SharedClaim};
 pub use numbers::node_local::{NodeGap, PolicyOf};
 pub use numbers::quorum::{Even, Quorum};
-pub use numbers::quota::{Lack, Shortage};
+pub use numbers::quota::Lack;
 pub use numbers::replicas::{Floor, Replicas};
 pub(crate) use numbers::resources::pod_requests;
 pub use numbers::rollout::{DEFAULT_SCALE_DOWN_DELAY, ProgressDeadline, RolloutNumbers, SlowestStart, StrategyKind};
@@ -158,8 +158,8 @@ pub struct Cluster<'o> {
     api_services: OnceLock<ByFolder>,
     /// The ResourceQuotas.
     quotas: OnceLock<ByFolder>,
-    /// Those that are too small.
-    shortages: OnceLock<Vec<Shortage>>,
+    /// What they have too little of.
+    lacks: OnceLock<numbers::quota::Lacks>,
     /// The kustomizations.
     kustomizations: OnceLock<ByFolder>,
     /// Whether one of them writes labels into selectors.
@@ -316,7 +316,7 @@ impl<'o> Cluster<'o> {
             api_services: OnceLock::new(),
             from_localhost: OnceLock::new(),
             quotas: OnceLock::new(),
-            shortages: OnceLock::new(),
+            lacks: OnceLock::new(),
             kustomizations: OnceLock::new(),
             labels_selectors: OnceLock::new(),
             misspelled: OnceLock::new(),

@@ -91,7 +91,6 @@ impl Object {
             Body::ApiService(_)
                 | Body::Delivery(_)
                 | Body::Gateway(_)
-                | Body::Quota(_)
                 | Body::StorageClass(_)
                 | Body::PriorityClass(_)
                 | Body::Other

@@ -37,6 +37,12 @@ pub(crate) fn seconds(duration: Duration) -> String {
     if duration == Duration::MAX { "an endless time".to_owned() } else { format!("{} s", duration.as_secs_f64()) }
 }
 
+/// Help with a note behind it. Behind a command, or YAML, the note has a line of its own.
+pub(crate) fn noted(help: &str, note: &str) -> String {
+    let joint = if help.contains('\n') { '\n' } else { ' ' };
+    format!("{help}{joint}({note})")
+}
+
 /// A step that replaces the pod which data are in, with what has to come before it.
 pub(crate) fn after_saving(step: &str) -> String {
     format!(

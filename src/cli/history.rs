@@ -88,7 +88,8 @@ pub(super) fn recall(question: &Question<'_>) -> BTreeMap<String, Date> {
 fn days_of<'q>(top: &Path, asked: &Asked<'q>, question: &Question<'_>) -> Option<Vec<(&'q str, Date)>> {
     let last = git::objects(top, &["HEAD"]).ok()?.into_iter().next()??;
     let last_commit = day_of(&last)?;
-    let is_given_up = asked.files.iter().all(|(file, _)| question.given_up.contains(file));
+    let is_given_up =
+        last_commit < question.settled && asked.files.iter().all(|(file, _)| question.given_up.contains(file));
     let days = if is_given_up || question.has_ended(&top.file_name().unwrap_or_default().to_string_lossy(), last_commit)
     {
         asked.all_on(last_commit)

@@ -12,24 +12,19 @@ pub(super) fn is_given_up(folder: &Path) -> bool {
     readme.is_some_and(|text| text.lines().take(OPENING).any(says_so))
 }
 
-/// Whether a line says so of the whole project: by a sentence, by a tag in a heading, or by nothing else.
+/// Whether a line says so of the whole project, and no more: by a sentence, a heading, or a tag in the title.
 fn says_so(line: &str) -> bool {
     const OVER: &[&str] = &["archived", "decommissioned", "no longer maintained", "no longer used", "retired"];
-    let line = line.to_ascii_lowercase();
-    let words: Vec<&str> = line.split(|it: char| !it.is_alphanumeric()).filter(|it| !it.is_empty()).collect();
+    let line = line.to_ascii_lowercase().replace(" and ", ",");
+    let clause = line.split(['.', ',', ';']).next().unwrap_or("");
+    let words: Vec<&str> = clause.split(|it: char| !it.is_alphanumeric()).filter(|it| !it.is_empty()).collect();
     let said = match words.as_slice() {
         ["this", "project" | "repo" | "repository", "is", rest @ ..]
-        | ["this", "project" | "repo" | "repository", "has", "been", rest @ ..] => rest.join(" "),
-        _ => String::new(),
+        | ["this", "project" | "repo" | "repository", "has", "been", rest @ ..] => rest,
+        all if line.starts_with('#') => all,
+        _ => return false,
     };
-    let is_tag = |over: &str| {
-        line.starts_with("# ") && (line.contains(&format!("[{over}]")) || line.contains(&format!("({over})")))
-    };
-    let is_handed_on = said.contains("maintained by") || said.contains("used by") || said.contains("used for");
-    !is_handed_on
-        && OVER
-            .iter()
-            .any(|over| said.starts_with(over) || words.join(" ") == *over && line.starts_with('#') || is_tag(over))
+    OVER.iter().any(|over| said.join(" ") == *over || line.starts_with("# ") && line.contains(&format!("[{over}]")))
 }
 
 #[cfg(test)]
@@ -41,6 +36,7 @@ mod tests {
             ("# [Archived] Charts of the shop", true),
             ("> **This repository has been retired**, see the new one.", true),
             ("This project is no longer maintained by its first authors.", false),
+            ("This repository is archived nightly.", false),
             ("# Search of archived mail", false),
             ("- [Archived](#archived)", false),
             ("The first cluster is retired.", false),

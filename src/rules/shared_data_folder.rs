@@ -41,7 +41,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
             "both use one data folder, where the new one finds it locked, or writes over the old one's files"
         };
         let finding = match pods {
-            2.. => several(workload, store, pods),
+            2.. => several(workload, store, pods, scaled.is_some()),
             1 if surges => replaced(cluster, workload, store, harm),
             _ => continue,
         };
@@ -71,14 +71,15 @@ fn beside(workload: WorkloadRef<'_>, other: WorkloadRef<'_>, store: Store<'_>) -
         .about(workload.subject())
 }
 
-fn several(workload: WorkloadRef<'_>, store: Store<'_>, pods: i64) -> Finding {
+fn several(workload: WorkloadRef<'_>, store: Store<'_>, pods: i64, is_scaled: bool) -> Finding {
+    let first = if is_scaled { "remove its autoscaler, and " } else { "" };
     let (title, system) = (workload.title(), store.system);
     let message = format!(
         "{title} may run {pods} {system} servers on one data folder: all but one find it locked, or they write over one another's files"
     );
     Finding::at(place(workload), message)
         .label("one folder for all of them")
-        .help("run one pod, which stops before the next one starts and which no budget holds; or load a dump of the data into a StatefulSet with `volumeClaimTemplates` whose members copy them")
+        .help(format!("{first}run one pod, which stops before the next one starts and which no budget holds; or load a dump of the data into a StatefulSet with `volumeClaimTemplates` whose members copy them"))
 }
 
 fn replaced(cluster: &Cluster, workload: WorkloadRef<'_>, store: Store<'_>, harm: &str) -> Finding {

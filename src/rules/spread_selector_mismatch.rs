@@ -9,8 +9,9 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         let replicas = cluster.replicas_of(workload);
         let single = replicas.lowest == Some(1) && replicas.declared == Some(1);
         for (key, meant) in cluster.keys_of_no_node(workload) {
-            let finding = by_no_label(workload, key, meant);
-            out.push(if single { finding.severity(Severity::Info) } else { finding });
+            let is_required = cluster.requires_key(workload, key);
+            let finding = by_no_label(workload, key, meant, is_required);
+            out.push(if single && !is_required { finding.severity(Severity::Info) } else { finding });
         }
         for spread in cluster.unspread(workload) {
             let (what, label, help) = match spread.why {
@@ -62,9 +63,10 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
     }
 }
 
-fn by_no_label(workload: WorkloadRef<'_>, key: &Spanned<String>, meant: &str) -> Finding {
-    let why = "Kubernetes gives no node this label";
-    Finding::at(key.place(), format!("nothing spreads the pods of {} over `{}`: {why}", workload.title(), key.value))
+fn by_no_label(workload: WorkloadRef<'_>, key: &Spanned<String>, meant: &str, is_required: bool) -> Finding {
+    let harm = if is_required { "no node takes" } else { "nothing spreads" };
+    let why = format!("Kubernetes gives no node the label `{}`", key.value);
+    Finding::at(key.place(), format!("{harm} the pods of {}: {why}", workload.title()))
         .label("tells no nodes apart")
         .help(format!("write `{meant}`; where the spreading is required, see first that each pod has a place, and one more during an update"))
         .about(workload.subject())

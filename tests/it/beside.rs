@@ -973,3 +973,15 @@ fn patches_in_the_old_form_are_told_together() {
     let finding = first_finding("kustomization-refused", &files);
     assert_eq!(finding["help"], "write `path: one.yaml`, and `path:` before the other files, too");
 }
+
+#[test]
+fn make_writes_the_webhooks_of_an_operator() {
+    for (recipe, severity) in [("manifests: controller-gen\n", "info"), ("all:\n", "error")] {
+        let files = [
+            ("config/webhook/kustomization.yaml", "resources: [manifests.yaml, service.yaml]\n"),
+            ("config/webhook/service.yaml", SERVICE),
+            ("Makefile", recipe),
+        ];
+        assert_eq!(first_finding("kustomization-refused", &files)["severity"], severity);
+    }
+}

@@ -297,9 +297,17 @@ fn an_application_ends_in_a_project_of_thousands_of_commits_too() {
 }
 
 #[test]
-fn a_readme_may_say_that_a_project_has_ended() {
-    let folder = committed(None);
-    fs::write(folder.path().join("README.md"), "# Shop\n\nThis repository is archived.\n").unwrap();
-    let passes = |args: &[&str]| lameduck(folder.path(), args).output().unwrap().status.success();
-    assert_eq!([passes(&[]), passes(&["--since=HEAD~1"])], [true, false]);
+fn a_readme_ends_a_project_only_once_nobody_commits() {
+    let now = std::time::UNIX_EPOCH.elapsed().unwrap().as_secs();
+    let ago = |days: u64| lameduck::config::Date::from_unix(now - days * 86_400).to_string();
+    for (days, has_ended) in [(100, true), (10, false)] {
+        let folder = committed(Some(&ago(days)));
+        // Without a history it is no draft.
+        git(folder.path(), &["clone", "--quiet", "--no-local", "--depth=1", ".", "shop"]);
+        let here = folder.path().join("shop");
+        let passes = || lameduck(&here, &[]).output().unwrap().status.success();
+        assert!(!passes());
+        fs::write(here.join("README.md"), "# Shop\n\nThis repository is archived.\n").unwrap();
+        assert_eq!(passes(), has_ended);
+    }
 }

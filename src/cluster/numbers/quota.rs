@@ -1,36 +1,31 @@
 //! What the pods of a namespace take of its ResourceQuota at least, and for which of them that leaves no room.
 //! Source: kubernetes `pkg/quota/v1/evaluator/core/pods.go`, `podComputeUsageHelper`.
 
-use foldhash::HashMap;
+use foldhash::{HashMap, HashSet};
 
 use super::resources::{pod_limits, pod_requests};
 use crate::cluster::{Cluster, Distance, Of, WorkloadRef};
 use crate::model::{Body, Object, PodSpec, Quota, Spanned};
 
-/// A quota that refuses pods.
-pub struct Shortage {
-    /// How messages call it.
-    pub quota: String,
-    /// What it has too little of. First what is used up without any update.
-    pub lacks: Vec<Lack>,
-    /// Whether all that is counted is in the file of the quota: those of a folder may be applied apart.
-    pub is_certain: bool,
-}
+/// How many quotas of one namespace and folder are counted.
+const MOST_QUOTAS: usize = 16;
 
 /// One of `spec.hard` that is too small. Amounts are in thousandths.
 pub struct Lack {
+    /// How messages call its quota.
+    pub quota: String,
     /// `pods`, `limits.cpu`
     pub name: String,
     /// What is allowed.
     pub hard: Spanned<i64>,
     /// What all pods take between updates.
     pub used: i64,
-    /// What the largest update takes on top of that before an old pod goes.
+    /// What an update takes on top of that before an old pod goes: that of the workload, or the largest one.
     pub more: i64,
-    /// The workloads whose new pods may be refused, sorted.
-    pub refused: Vec<u32>,
-    /// The one of them that needs most.
-    largest: u32,
+    /// The workload that takes most.
+    pub largest: u32,
+    /// Whether what is in the file of the quota is enough for that: the files of a folder may be applied apart.
+    pub is_certain: bool,
 }
 
 impl Lack {
@@ -39,6 +34,9 @@ impl Lack {
         self.used > self.hard.value
     }
 }
+
+/// What is lacking, by the numbers of workloads and of quotas.
+pub(in crate::cluster) type Lacks = HashMap<u32, Vec<Lack>>;
 
 /// A workload as a quota counts it.
 struct Taker<'c> {
@@ -50,93 +48,115 @@ struct Taker<'c> {
 }
 
 impl Cluster<'_> {
-    /// The quota that refuses pods of a workload, unless that is told of another one, which needs more of it.
-    pub fn shortage_of(&self, workload: WorkloadRef<'_>) -> Option<(&Shortage, &Lack)> {
-        let mut worst = self.shortages().iter().filter_map(|it| Some((it, it.lacks.first()?)));
-        worst.find(|(_, lack)| lack.largest == workload.id)
+    /// The quotas to speak of.
+    pub fn quotas(&self) -> impl Iterator<Item = Of<'_, Quota>> {
+        self.linked(&self.spoken_of.others, a_quota)
     }
 
-    /// What is lacking for a new pod of a workload.
-    pub(in crate::cluster) fn lacks_of(&self, workload: WorkloadRef<'_>) -> impl Iterator<Item = &Lack> {
-        let id = workload.id;
-        self.shortages().iter().flat_map(|it| &it.lacks).filter(move |lack| lack.refused.binary_search(&id).is_ok())
+    /// What is lacking for a new pod of a workload, or in a quota.
+    pub fn lacks_of<T>(&self, object: Of<'_, T>) -> &[Lack] {
+        self.lacks().get(&object.id).map_or(&[], Vec::as_slice)
     }
 
-    pub(in crate::cluster) fn shortages(&self) -> &[Shortage] {
-        self.shortages.get_or_init(|| {
-            let home = |object: &Object| {
-                let folder = self.relations.scope.folder(object).filter(|_| !object.metadata.namespace.is_unknown())?;
-                Some((folder.id, object.namespace().map(str::to_owned)))
-            };
-            let mut homes: HashMap<_, (Vec<Of<'_, Quota>>, Vec<Taker<'_>>)> = HashMap::default();
-            for (id, object) in self.all.others.iter().filter_map(|&id| Some((id, self.object(id)?))) {
-                if let Body::Quota(body @ Quota { is_scoped: false, .. }) = &object.body
-                    && let Some(home) = home(object)
-                {
-                    homes.entry(home).or_default().0.push(Of { id, object, body });
-                }
+    pub(in crate::cluster) fn lacks(&self) -> &Lacks {
+        self.lacks.get_or_init(|| self.find_lacks())
+    }
+
+    fn find_lacks<'c>(&'c self) -> Lacks {
+        let folder = |object: &Object| self.relations.scope.folder(object).map(|folder| folder.id);
+        let home = |it: &'c Object| Some((folder(it).filter(|_| !it.metadata.namespace.is_unknown())?, it.namespace()));
+        let mut homes: HashMap<_, (Vec<Of<'_, Quota>>, Vec<Taker<'_>>)> = HashMap::default();
+        let quotas = self.linked(&self.all.others, a_quota).filter(|quota| !quota.is_scoped);
+        for (home, quota) in quotas.filter_map(|quota| Some((home(quota.object)?, quota))) {
+            homes.entry(home).or_default().0.push(quota);
+        }
+        let mut lacks = Lacks::default();
+        if homes.is_empty() {
+            return lacks;
+        }
+        // What is beside a kustomization here could not be built, and overlays may change it.
+        let unbuilt: HashSet<u32> =
+            self.objects().filter(|it| matches!(it.body, Body::Kustomization(_))).filter_map(folder).collect();
+        homes.retain(|(folder, _), _| !unbuilt.contains(folder));
+        let resized = self.resized();
+        for workload in self.all_workloads().filter(|it| !resized.contains(&it.id)) {
+            if let Some((_, takers)) = home(workload.object).and_then(|home| homes.get_mut(&home)) {
+                takers.extend(self.taker(workload));
             }
-            homes.retain(|_, (quotas, _)| !are_alternatives(quotas));
-            if homes.is_empty() {
-                return Vec::new();
+        }
+        for (quotas, takers) in homes.values() {
+            for quota in quotas.iter().take(MOST_QUOTAS) {
+                let reach =
+                    if quotas.iter().any(|it| is_rival(*it, *quota)) { Distance::File } else { Distance::Folder };
+                let near = takers.iter().filter(|it| self.distance(it.workload.object, quota.object) <= reach);
+                // Two of one name are variants.
+                let mut names = HashSet::default();
+                count(
+                    *quota,
+                    &near.filter(|it| names.insert(it.workload.object.name())).collect::<Vec<_>>(),
+                    &mut lacks,
+                );
             }
-            for workload in self.all_workloads() {
-                if let Some((_, takers)) = home(workload.object).and_then(|home| homes.get_mut(&home)) {
-                    takers.extend(self.taker(workload));
-                }
+        }
+        lacks
+    }
+
+    /// The workloads whose pods get their resources from a VerticalPodAutoscaler.
+    fn resized(&self) -> HashSet<u32> {
+        let all = self.linked(&self.all.others, |object| match &object.body {
+            Body::VerticalAutoscaler(body) if body.update_mode.known().is_none_or(|mode| mode != "Off") => {
+                Some(&**body)
             }
-            homes
-                .values()
-                .flat_map(|(quotas, takers)| quotas.iter().filter_map(|it| self.shortage(*it, takers)))
-                .collect()
-        })
+            _ => None,
+        });
+        all.filter_map(|vertical| Some(self.workload_of_vertical(vertical)?.id)).collect()
     }
 
     fn taker<'c>(&'c self, workload: WorkloadRef<'c>) -> Option<Taker<'c>> {
-        let pods = self.replicas_of(workload).lowest.filter(|pods| *pods > 0 && workload.is_replicated())?;
+        let replicas = self.replicas_of(workload);
+        let is_paused = |it: &Object| it.metadata.annotations.get("autoscaling.keda.sh/paused-replicas").is_some();
+        let runs_as_written = workload.is_replicated()
+            && replicas.declared != Some(0)
+            && !self.autoscalers_of(workload).any(|it| is_paused(it.object))
+            && !self.has_canary(workload.object, workload.object.name())
+            && self.rejections(workload).is_empty();
+        let pods = replicas.lowest.filter(|pods| *pods > 0 && runs_as_written)?;
         let waits = self.rollout_at(workload, pods).filter(|numbers| numbers.unavailable == 0);
         let surge = waits.map_or(0, |numbers| numbers.surge);
         let ahead = if self.strategy_of(workload).keeps_old_pods() { surge } else { surge.min(1) };
         Some(Taker { workload, spec: &self.template_of(workload)?.spec, pods, ahead })
     }
+}
 
-    fn shortage(&self, quota: Of<'_, Quota>, takers: &[Taker<'_>]) -> Option<Shortage> {
-        let distance = |taker: &Taker<'_>| self.distance(taker.workload.object, quota.object);
-        // Of two of one name the later one stays.
-        let near = takers.iter().filter(|it| distance(it) <= Distance::Folder);
-        let named: HashMap<String, &Taker<'_>> = near.map(|it| (it.workload.title(), it)).collect();
-        let mut takers: Vec<&Taker<'_>> = named.into_values().collect();
-        takers.sort_by_key(|it| it.workload.id);
-        // A quota of 0 switches a namespace off.
-        let ceilings = quota.hard.iter().filter(|(_, hard)| hard.value > 0);
-        let mut lacks: Vec<Lack> = ceilings.filter_map(|(name, hard)| lack(name, hard, &takers)).collect();
-        lacks.sort_by_key(|lack| !lack.is_overdrawn());
-        let is_certain = takers.iter().all(|it| distance(it) == Distance::File);
-        (!lacks.is_empty()).then(|| Shortage { quota: quota.title(), lacks, is_certain })
+pub(in crate::cluster) fn a_quota(object: &Object) -> Option<&Quota> {
+    if let Body::Quota(body) = &object.body { Some(body) } else { None }
+}
+
+/// Whether the quotas of two files limit the same: then only one of them is meant to be applied.
+fn is_rival(one: Of<'_, Quota>, other: Of<'_, Quota>) -> bool {
+    one.object.span.source != other.object.span.source
+        && one.hard.iter().any(|(name, _)| other.hard.iter().any(|(same, _)| same == name))
+}
+
+/// Notes what a quota lacks for some workloads.
+fn count(quota: Of<'_, Quota>, takers: &[&Taker<'_>], lacks: &mut Lacks) {
+    // A quota of 0 switches a namespace off.
+    for (name, hard) in quota.hard.iter().filter(|(_, hard)| hard.value > 0) {
+        let shares: Vec<(&Taker<'_>, i64)> =
+            takers.iter().filter_map(|it| Some((*it, share(name, it.spec)?))).collect();
+        let taken = || shares.iter().map(|(it, share)| (it.workload, share.saturating_mul(it.pods)));
+        let Some((largest, _)) = taken().max_by_key(|(_, amount)| *amount) else { continue };
+        let used = taken().map(|(_, amount)| amount).fold(0, i64::saturating_add);
+        let in_file = taken().filter(|(it, _)| it.object.span.source == quota.object.span.source);
+        let surely = in_file.map(|(_, amount)| amount).fold(0, i64::saturating_add);
+        let needs = || shares.iter().map(|(it, share)| (it.workload.id, share.saturating_mul(it.ahead)));
+        let of_quota = needs().map(|(_, more)| (quota.id, more)).max();
+        for (id, more) in needs().chain(of_quota).filter(|(_, more)| used.saturating_add(*more) > hard.value) {
+            let is_certain = surely.saturating_add(if used > hard.value { 0 } else { more }) > hard.value;
+            let (quota, name, hard) = (quota.title(), name.clone(), hard.clone());
+            lacks.entry(id).or_default().push(Lack { quota, name, hard, used, more, largest: largest.id, is_certain });
+        }
     }
-}
-
-/// Whether several quotas limit the same: then only one of them is meant to be applied.
-fn are_alternatives(quotas: &[Of<'_, Quota>]) -> bool {
-    let mut names: Vec<&String> = quotas.iter().flat_map(|quota| &quota.body.hard).map(|(name, _)| name).collect();
-    names.sort_unstable();
-    names.windows(2).any(|pair| pair.first() == pair.last())
-}
-
-fn lack(name: &str, hard: &Spanned<i64>, takers: &[&Taker<'_>]) -> Option<Lack> {
-    let shares: Vec<(&Taker<'_>, i64)> = takers.iter().filter_map(|it| Some((*it, share(name, it.spec)?))).collect();
-    let used = shares.iter().fold(0_i64, |sum, (it, share)| sum.saturating_add(share.saturating_mul(it.pods)));
-    let needs = shares.iter().map(|(it, share)| (it.workload.id, share.saturating_mul(it.ahead)));
-    let refused = needs.filter(|(_, more)| used.saturating_add(*more) > hard.value);
-    let (largest, more) = refused.clone().rev().max_by_key(|(_, more)| *more)?;
-    Some(Lack {
-        name: name.to_owned(),
-        hard: hard.clone(),
-        used,
-        more,
-        refused: refused.map(|(id, _)| id).collect(),
-        largest,
-    })
 }
 
 /// What one pod takes of one of `spec.hard`, if anything.

@@ -95,6 +95,11 @@ impl Cluster<'_> {
         })
     }
 
+    /// Whether the pods of a workload go to no node without a label.
+    pub fn requires_key(&self, workload: WorkloadRef<'_>, key: &str) -> bool {
+        self.strict_constraints(workload).any(|it| it.topology_key.known().is_some_and(|own| own == key))
+    }
+
     /// Whether a workload's pods are kept apart: by a constraint, an anti-affinity, or a port of the host.
     pub fn is_spread(&self, workload: WorkloadRef<'_>) -> bool {
         let Some(spec) = self.template_of(workload).map(|template| &template.spec) else { return true };

@@ -164,6 +164,11 @@ impl Repositories {
         Self { applied: Box::new(applied), ..self }
     }
 
+    /// What is in the file at a location.
+    pub(crate) fn text_of(&self, location: &str) -> Option<String> {
+        (self.read)(location)
+    }
+
     /// Whether some file says to apply a manifest.
     pub(crate) fn is_applied(&self, location: &str) -> bool {
         (self.applied)(location)

@@ -230,6 +230,7 @@ impl Cluster<'_> {
         !external_name
             && !self.is_only_scraped(service)
             && !self.is_only_redirected(service)
+            && !self.leads_to_tunnel(service)
             && service.body.traffic_ports().any(|port| !self.is_scraped(service, port))
             && (!service.is_headless() || self.routes_of(service).next().is_some() || self.lists_servers(service))
     }

@@ -5,6 +5,7 @@ use std::sync::Arc;
 use foldhash::HashSet;
 
 use super::purpose::{Purpose, Purposes};
+use crate::cluster::numbers::quota::a_quota;
 use crate::cluster::{Cluster, WorkloadRef};
 use crate::model::{Body, Object, Quota};
 
@@ -43,9 +44,6 @@ impl Cluster<'_> {
 
     fn quotas_near<'c>(&'c self, workload: WorkloadRef<'c>) -> impl Iterator<Item = &'c Quota> {
         let near = self.others_near(workload.object, &self.quotas, |body| matches!(body, Body::Quota(_)));
-        near.filter_map(move |object| match &object.body {
-            Body::Quota(quota) if self.share_namespace(object, workload.object) => Some(quota),
-            _ => None,
-        })
+        near.filter(move |object| self.share_namespace(object, workload.object)).filter_map(a_quota)
     }
 }

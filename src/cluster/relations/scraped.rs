@@ -22,6 +22,18 @@ impl Cluster<'_> {
         is_for_metrics(service.object.name()) && self.apis_of(service).next().is_none()
     }
 
+    /// Whether all that is behind a Service is a tunnel of Cloudflare's, which gets its requests by connections that it opens.
+    pub(super) fn leads_to_tunnel(&self, service: Of<'_, Service>) -> bool {
+        let is_tunnel = |it: ContainerRef<'_>| {
+            let has = |wanted: &str| it.container.words().flatten().any(|word| word == wanted);
+            it.container.image().is_some_and(|image| image.contains("cloudflare/cloudflared"))
+                && has("tunnel")
+                && has("run")
+        };
+        let mut containers = self.workloads_of_service(service).flat_map(|it| self.containers(it)).peekable();
+        containers.peek().is_some() && containers.all(is_tunnel)
+    }
+
     /// Whether a Service is where autoscalers get their numbers. They ask again some seconds later.
     pub(super) fn serves_metrics_api(&self, service: Of<'_, Service>) -> bool {
         self.apis_of(service).any(|api| api.name().ends_with(".metrics.k8s.io"))

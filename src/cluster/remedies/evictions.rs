@@ -197,7 +197,12 @@ impl Cluster<'_> {
     pub fn several_advice(&self, workload: WorkloadRef<'_>) -> String {
         let is_guarded = self.budgets_of(workload).next().is_some();
         let guard = if is_guarded { "" } else { ", and guard them with a PodDisruptionBudget" };
-        format!("{}{guard}", at_least(self.replicas_of(workload).floor, self.fewest_to_lose_one(workload)))
+        let room = if self.is_under_quota(workload) {
+            "; its ResourceQuota needs room for them, and for one more"
+        } else {
+            ""
+        };
+        format!("{}{guard}{room}", at_least(self.replicas_of(workload).floor, self.fewest_to_lose_one(workload)))
     }
 
     /// How the only pod of a workload gets company.

@@ -57,7 +57,7 @@ impl Cluster<'_> {
         };
         if self.places_for(workload).or_else(usual_places).is_some_and(|places| places < pods) {
             Some("each of them has a place apart from the others: while one is Pending, it allows no eviction")
-        } else if self.lacks_of(workload).any(Lack::is_overdrawn) {
+        } else if self.lacks_of(workload).iter().any(Lack::is_overdrawn) {
             Some("their ResourceQuota has room for all: while one is missing, it allows no eviction")
         } else {
             self.has_quota_of_budgets(workload).then_some("the ResourceQuota allows one more")

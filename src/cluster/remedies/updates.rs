@@ -136,15 +136,15 @@ impl Cluster<'_> {
     pub fn claim_advice(&self, workload: WorkloadRef<'_>, pods: i64) -> String {
         if pods == 1 {
             // With the old pod gone, the new one would still wait for the node of the other.
-            let beside = |other: WorkloadRef<'_>| {
+            let beside = |(claim, other): (&str, WorkloadRef<'_>)| {
                 format!(
-                    "{} mounts it, too, so that `Recreate` would not free it: keep both on one node by a required `podAffinity` to a label that the pods of both have, move the files to a `ReadWriteMany` claim, or, if they share none, give each a claim of its own",
+                    "{} mounts `{claim}`, too, so that `Recreate` would not free it: keep both on one node by a required `podAffinity` to a label that the pods of both have, move the files to a `ReadWriteMany` claim, or, if they share none, give each a claim of its own",
                     other.title()
                 )
             };
             let other = self
                 .other_users(workload)
-                .find(|other| other.is_long_running() && self.replicas_of(*other).lowest != Some(0));
+                .find(|(_, other)| other.is_long_running() && self.replicas_of(*other).lowest != Some(0));
             let why = if self.held_claims(workload).any(|held| held.by_pod) {
                 ": one volume has one writer"
             } else {
@@ -167,13 +167,14 @@ impl Cluster<'_> {
         }
     }
 
-    /// The other workloads that mount a claim which this one holds for its node. One of the same name is a variant of it.
-    fn other_users<'c>(&'c self, workload: WorkloadRef<'c>) -> impl Iterator<Item = WorkloadRef<'c>> {
-        let users = self
-            .held_claims(workload)
-            .filter(|held| !held.by_pod)
-            .flat_map(|held| self.relations.claims.sources_of(held.claim.id));
-        users.filter_map(|&id| self.workload(id)).filter(move |user| user.object.name() != workload.object.name())
+    /// The claims that a workload holds for its node, each with another workload that mounts it. One of the same name is a variant of it.
+    fn other_users<'c>(&'c self, workload: WorkloadRef<'c>) -> impl Iterator<Item = (&'c str, WorkloadRef<'c>)> {
+        let users = self.held_claims(workload).filter(|held| !held.by_pod).flat_map(|held| {
+            self.relations.claims.sources_of(held.claim.id).iter().map(move |id| (held.claim.object.name(), *id))
+        });
+        users
+            .filter_map(|(claim, id)| Some((claim, self.workload(id)?)))
+            .filter(move |(_, user)| user.object.name() != workload.object.name())
     }
 
     /// How an update that stops all pods first would leave some, if that may be.

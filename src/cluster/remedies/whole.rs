@@ -133,8 +133,8 @@ impl Cluster<'_> {
     fn starts_refused_update(&self, change: &Change) -> bool {
         let is_of_pods =
             |it: &WorkloadRef<'_>| it.template.as_ref().is_some_and(|it| it.block.span.contains(change.base()));
-        !self.shortages().is_empty()
-            && self.workload_at(change.base()).filter(is_of_pods).is_some_and(|it| self.lacks_of(it).next().is_some())
+        !self.lacks().is_empty()
+            && self.workload_at(change.base()).filter(is_of_pods).is_some_and(|it| !self.lacks_of(it).is_empty())
     }
 
     /// Whether a change would add a field that is there by a wrong name: both would stay. First that gets its name.

@@ -10,6 +10,7 @@ use crate::lint::{File, locate};
 use crate::model::{Body, Field, Object};
 use crate::repair::Repair;
 use crate::source::Span;
+use crate::words::noted;
 
 impl Carrier<'_> {
     /// What to do, where that takes away what a patch writes over another value: this one comes back then.
@@ -44,12 +45,13 @@ impl Carrier<'_> {
         let comes_back = |key: &&str| texts.clone().any(|text| text.is_none_or(|text| text.contains(key)));
         let removed = || repair.into_iter().flat_map(Repair::removed).filter(comes_back);
         if let Some(field) = removed().next().filter(|_| matches!(self.key_before(origin), Some("path" | "value"))) {
-            return format!(
-                "{help} (in this patch, a field that replaces `{field}` takes `op: add`, and that one `op: remove`)"
+            return noted(
+                &help,
+                &format!("in this patch, a field that replaces `{field}` takes `op: add`, and that one `op: remove`"),
             );
         }
         match nulls(&help, removed()) {
-            Some(nulls) => format!("{help} (in this patch, with {nulls})"),
+            Some(nulls) => noted(&help, &format!("in this patch, with {nulls}")),
             None => help,
         }
     }

@@ -12,7 +12,7 @@ use crate::repair::Repair;
 use crate::report::{Built, Diagnostic, Root};
 use crate::rule::{Group, Rule};
 use crate::source::{SourceId, Span};
-use crate::words::count;
+use crate::words::{count, noted};
 
 impl Project<'_> {
     /// Puts findings of one rule at one place together, and says where they hold.
@@ -117,15 +117,16 @@ impl Project<'_> {
                 diagnostic.finding.repair = None;
             } else if is_chart && ADDING.contains(&diagnostic.rule.id) && names.len() < built.of {
                 let others = count(built.of - names.len(), "other rendering");
-                diagnostic.finding.help = Some(format!("{help} (only for these values: {others} may not bear it)"));
+                diagnostic.finding.help =
+                    Some(noted(help, &format!("only for these values: {others} may not bear it")));
             } else if is_chart && is_edit && names.len() < few {
                 let others = count(built.of - names.len(), "other rendering");
-                diagnostic.finding.help = Some(format!("{help} ({others} may need this line as it is)"));
+                diagnostic.finding.help = Some(noted(help, &format!("{others} may need this line as it is")));
             } else if names.len() < built.of && !is_chart && names.iter().all(|name| lies_in(file, name)) {
                 // The file is in that folder already.
                 diagnostic.finding.repair = None;
                 let others = count(built.of - names.len(), "other overlay");
-                let note = |help: &mut String| help.push_str(&format!(" (that changes {others}, too)"));
+                let note = |help: &mut String| *help = noted(help, &format!("that changes {others}, too"));
                 diagnostic.finding.help.iter_mut().filter(|_| is_edit).for_each(note);
             } else if names.len() < built.of
                 && !is_chart
@@ -140,7 +141,7 @@ impl Project<'_> {
                 let repair = diagnostic.finding.repair.take();
                 let removed = repair.iter().flat_map(Repair::removed).chain(takes_away.filter(|_| repair.is_none()));
                 note.extend(nulls(help, removed).map(|nulls| format!(", with {nulls}")));
-                diagnostic.finding.help = Some(if help.is_empty() { note } else { format!("{help} ({note})") });
+                diagnostic.finding.help = Some(if help.is_empty() { note } else { noted(help, &note) });
             }
             let changed = diagnostic.finding.repair.iter().flat_map(|repair| &repair.changes);
             let mut others = changed.map(|change| change.base().source).filter(|changed| *changed != id);

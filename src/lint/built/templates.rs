@@ -9,6 +9,7 @@ use crate::compose::{Offer, Remark, SELECTOR};
 use crate::finding::{Finding, Label};
 use crate::lint::{File, locate};
 use crate::source::Span;
+use crate::words::noted;
 use crate::yaml::indentation;
 
 impl Carrier<'_> {
@@ -42,9 +43,7 @@ impl Carrier<'_> {
             _ => self.by_key(&help, place).unwrap_or(help),
         };
         if self.is_packed(origin) {
-            return format!(
-                "{help} (the template is in a packed chart: by a key of its values, or by a post-renderer)"
-            );
+            return noted(&help, "the template is in a packed chart: by a key of its values, or by a post-renderer");
         }
         match undone_by_default(&help, template) {
             Some(key) => {

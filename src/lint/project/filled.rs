@@ -4,6 +4,7 @@
 use std::collections::BTreeMap;
 
 use crate::cluster::Repositories;
+use crate::compose::kustomize::FINDS_NOTHING;
 use crate::finding::{Finding, Severity};
 use crate::lint::File;
 use crate::lint::file::classify::CUT_OUT;
@@ -28,6 +29,8 @@ pub(super) fn settle(diagnostics: &mut [Diagnostic], repositories: &Repositories
         let mut is_cut = || *cut.entry(location).or_insert_with(|| file.source.text.contains(CUT_OUT));
         let reason = if let Some(script) = substituter(diagnostic, &file.source, repositories) {
             format!("; unless `envsubst` in `{script}` fills it in")
+        } else if is_generated_first(diagnostic, location, repositories, files) {
+            "; `controller-gen` in the Makefile writes it".to_owned()
         } else if is_of_form && is_cut() {
             format!("; `{CUT_OUT}` says that this is a copy from which something was cut")
         } else if diagnostic.built.is_some() {
@@ -54,4 +57,23 @@ fn substituter(diagnostic: &Diagnostic, source: &Source, repositories: &Reposito
     };
     let fills = |line: &str| line.contains("envsubst") && line.contains(file);
     text.contains("${").then(|| repositories.script_with(source.location(), fills))?
+}
+
+/// Whether a kustomization lacks one of the files that `make manifests` writes in a project of Kubebuilder's.
+fn is_generated_first(
+    diagnostic: &Diagnostic,
+    location: &str,
+    repositories: &Repositories,
+    files: &[Option<&File>],
+) -> bool {
+    const GENERATED: &[(&str, &str)] =
+        &[("crd/", " `bases/"), ("rbac/", " `role.yaml`"), ("webhook/", " `manifests.yaml`")];
+    let Some(path) = diagnostic.finding.message.strip_prefix(FINDS_NOTHING) else { return false };
+    let Some((top, below)) = location.rsplit_once("/config/") else { return false };
+    let has_files = |folder: &str| files.iter().flatten().any(|file| file.source.location().starts_with(folder));
+    // Where other definitions are there, this one has another name by now.
+    let has_run = || path.starts_with(" `bases/") && has_files(&format!("{top}/config/crd/bases/"));
+    GENERATED.iter().any(|(folder, file)| below.starts_with(folder) && path.starts_with(file))
+        && !has_run()
+        && repositories.text_of(&format!("{top}/Makefile")).is_some_and(|text| text.contains("controller-gen"))
 }

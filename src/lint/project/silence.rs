@@ -9,6 +9,7 @@ use crate::report::Diagnostic;
 use crate::rule::ALL;
 use crate::source::{Source, SourceId, Sources};
 use crate::suppress::Ignore;
+use crate::words::noted;
 
 /// Lets only one rule speak where several are about one cause: those that a rule replaces are silent about its subject.
 pub(in crate::lint) fn replaced(findings: &mut Vec<Found>) {
@@ -94,7 +95,7 @@ fn exempt(diagnostic: &mut Diagnostic, location: &str, config: &Config) -> bool 
     if let Some(day) = expired.and_then(|exemption| exemption.expires) {
         let help = diagnostic.finding.help.take();
         let note = format!("its exemption expired on {day}");
-        diagnostic.finding.help = Some(help.map_or(note.clone(), |help| format!("{help} ({note})")));
+        diagnostic.finding.help = Some(help.map_or(note.clone(), |help| noted(&help, &note)));
     }
     false
 }

@@ -160,14 +160,15 @@ fn toleration(fields: &Fields<'_, '_>) -> Toleration {
 
 /// A limit without a request is one. Source: kubernetes `pkg/apis/core/v1/defaults.go`, `SetDefaults_Pod`.
 fn requests(resources: &Fields<'_, '_>) -> Vec<Request> {
-    let mut found: Vec<Request> = Vec::new();
-    for entry in
-        ["requests", "limits"].into_iter().filter_map(|name| resources.get(name)).flat_map(|at| at.node.entries())
-    {
-        let thousandths = resources.reader().quantity(At::entry(&entry));
-        let is_new = !found.iter().any(|request| &*request.resource == entry.key);
-        if let Some(thousandths) = thousandths.filter(|_| is_new) {
-            found.push(Request { resource: entry.key.into(), thousandths });
+    let [requests, limits] = ["requests", "limits"].map(|name| resources.get(name).map(|at| at.node));
+    let mut found = Vec::new();
+    for (amounts, above) in [(requests, None), (limits, requests)] {
+        for entry in amounts.iter().flat_map(|it| it.entries()) {
+            let thousandths = resources.reader().quantity(At::entry(&entry));
+            let counts = above.is_none_or(|it| it.get(entry.key).is_none() && !matches!(it.value(), Value::Str(_)));
+            found.extend(
+                thousandths.filter(|_| counts).map(|thousandths| Request { resource: entry.key.into(), thousandths }),
+            );
         }
     }
     found
