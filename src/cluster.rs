@@ -158,7 +158,9 @@ pub struct Cluster<'o> {
     api_services: OnceLock<ByFolder>,
     /// The ResourceQuotas.
     quotas: OnceLock<ByFolder>,
-    /// What they have too little of.
+    /// Those that count budgets.
+    quotas_of_budgets: OnceLock<ByFolder>,
+    /// What quotas have too little of.
     lacks: OnceLock<numbers::quota::Lacks>,
     /// The kustomizations.
     kustomizations: OnceLock<ByFolder>,
@@ -316,6 +318,7 @@ impl<'o> Cluster<'o> {
             api_services: OnceLock::new(),
             from_localhost: OnceLock::new(),
             quotas: OnceLock::new(),
+            quotas_of_budgets: OnceLock::new(),
             lacks: OnceLock::new(),
             kustomizations: OnceLock::new(),
             labels_selectors: OnceLock::new(),

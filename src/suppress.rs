@@ -51,7 +51,8 @@ impl Ignore {
         let Some(built) = &diagnostic.built else { return self.silences_at(rule, place) };
         // Annotations come with the object, unless something takes them away or adds them on its way.
         if !self.is_comment {
-            return built.annotations.contains(&self.place);
+            // The only one in braces has the place of these.
+            return built.annotations.iter().any(|place| place.contains(self.place));
         }
         let covers_around = || built.around.iter().any(|around| self.covers.contains(*around));
         self.silences_at(rule, place) || self.means(rule) && covers_around()

@@ -49,15 +49,15 @@ pub(super) struct Before<'r> {
 #[derive(Default)]
 pub(super) struct Known {
     pub(super) findings: Baseline,
-    /// The renderings of charts, each with the rules that found something in it.
-    charts: BTreeMap<String, BTreeSet<&'static str>>,
+    /// What was built or rendered, each with the rules that found something in it.
+    roots: BTreeMap<String, BTreeSet<&'static str>>,
 }
 
 impl Known {
-    /// Whether a finding at a line of a template now holds with values that were free of it.
+    /// Whether a finding at a line of a template or a base now holds with values, or in an overlay, that were free of it.
     pub(super) fn has_spread(&self, diagnostic: &Diagnostic) -> bool {
         let mut roots = diagnostic.built.iter().flat_map(|built| &built.roots);
-        roots.any(|root| self.charts.get(&root.name).is_some_and(|rules| !rules.contains(diagnostic.rule.id)))
+        roots.any(|root| self.roots.get(&root.name).is_some_and(|rules| !rules.contains(diagnostic.rule.id)))
     }
 }
 
@@ -107,7 +107,7 @@ impl Before<'_> {
         let beyond = |path: &str| look(&self.found.folders, &withheld, path);
         let calls = |folder: &str| withheld.calls(Path::new(folder));
         let renderings = self.charts.before(&then, &settings, difference, &texts);
-        let mut charts: BTreeMap<_, _> = renderings.iter().map(|it| (it.name.clone(), BTreeSet::new())).collect();
+        let mut roots: BTreeMap<_, _> = renderings.iter().map(|it| (it.name.clone(), BTreeSet::new())).collect();
         let surroundings = Surroundings {
             around: &beyond,
             calls: &calls,
@@ -122,12 +122,14 @@ impl Before<'_> {
         let worlds = if has_same_paths { worlds } else { Worlds::default() };
         let worlds =
             worlds.renewed(then.iter().copied(), Some(&replaced).filter(|_| has_same_paths), surroundings, join);
+        let built = worlds.renderings().filter(|it| it.problems.is_empty());
+        roots.extend(built.map(|it| (it.name.clone(), BTreeSet::new())));
         let project = Project::with(then.iter().copied(), Some(&worlds), join).beside(self.repositories);
         let mut project = project.naming(Fields::Named).reaching(Reach::Everywhere);
         let checked = project.check(None, &settings);
         for diagnostic in &checked.diagnostics {
             for root in diagnostic.built.iter().flat_map(|built| &built.roots) {
-                charts.get_mut(&root.name).into_iter().for_each(|rules| rules.extend([diagnostic.rule.id]));
+                roots.get_mut(&root.name).into_iter().for_each(|rules| rules.extend([diagnostic.rule.id]));
             }
         }
         let sources = project.sources();
@@ -145,7 +147,7 @@ impl Before<'_> {
             let idle = exemptions::judge(&checked.silenced, sources, &settings, &locations, is_named);
             known.extend(Baseline::beside(&idle, &Sources::from(settings.sources()), &difference.root));
         }
-        Ok(Known { findings: known, charts })
+        Ok(Known { findings: known, roots })
     }
 
     fn baseline_files(&self) -> BTreeSet<String> {

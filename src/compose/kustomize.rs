@@ -43,6 +43,7 @@ use std::collections::BTreeSet;
 pub use self::accumulate::Kustomize;
 pub(crate) use self::files::join;
 pub use self::files::{Files, Found, Links};
+pub(crate) use self::format::AS_PATH;
 pub use self::load::{EMPTY, Named, NamedAs};
 pub use self::object::Object;
 pub use self::orders::Order;
@@ -52,7 +53,6 @@ use super::Open;
 use crate::model::{Problem, ProblemKind};
 use crate::source::SourceId;
 use crate::yaml::SyntaxError;
-pub(crate) use format::AS_PATH;
 
 /// The names that a kustomization's file may have.
 pub const FILE_NAMES: [&str; 3] = ["kustomization.yaml", "kustomization.yml", "Kustomization"];

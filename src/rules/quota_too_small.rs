@@ -10,10 +10,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         let harm = "some pods are never made, and an evicted one may not come back";
         let finding = Finding::at(lack.hard.place(), format!("{harm}: {}", numbers(lack)))
             .label("no pod is made beyond this")
-            .because(
-                largest.replicas.place().unwrap_or_else(|| largest.head()),
-                format!("{} takes most", largest.title()),
-            )
+            .because(largest.object.title(), format!("{} takes most", largest.title()))
             .help(format!("{}, or ask for less", raise(lacks)));
         out.push(finding.severity(severity(lack)).about(quota.subject()));
     }

@@ -274,3 +274,23 @@ fn an_overlay_that_somebody_changes_is_not_left_behind() {
         assert!(found.iter().any(|it| it.ends_with("error[kustomization-refused]")), "{found:?}");
     }
 }
+
+#[test]
+fn a_finding_of_a_base_is_new_where_it_spreads_to_another_overlay() {
+    let base = "apiVersion: v1\nkind: ResourceQuota\nmetadata: {name: all}\nspec: {hard: {pods: 5}}\n---\n\
+                apiVersion: apps/v1\nkind: Deployment\nmetadata: {name: till}\nspec:\n  selector: {matchLabels: {app: till}}\n  \
+                template: {metadata: {labels: {app: till}}, spec: {containers: [{name: till, image: shop.net/till:1}]}}\n";
+    let overlay = |name: &str, pods: u32| {
+        (
+            format!("{name}/kustomization.yaml"),
+            format!("resources: [../base]\nreplicas: [{{name: till, count: {pods}}}]\n"),
+        )
+    };
+    let recipe = ("base/kustomization.yaml".to_owned(), "resources: [all.yaml]\n".to_owned());
+    let folder =
+        repository(&[("base/all.yaml".to_owned(), base.to_owned()), recipe, overlay("east", 6), overlay("west", 2)]);
+    for (pods, code) in [(3, 0), (6, 1)] {
+        write(folder.path(), &[overlay("west", pods)]);
+        assert_eq!(findings(folder.path(), &["--since=HEAD", "--select=quota-too-small"], false).1, Some(code));
+    }
+}

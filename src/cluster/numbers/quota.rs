@@ -71,10 +71,11 @@ impl Cluster<'_> {
             homes.entry(home).or_default().0.push(quota);
         }
         let mut lacks = Lacks::default();
-        if homes.is_empty() {
+        // Overlays that cannot be built may change any of the numbers.
+        if homes.is_empty() || self.above.are_there {
             return lacks;
         }
-        // What is beside a kustomization here could not be built, and overlays may change it.
+        // What is beside a kustomization here could not be built itself.
         let unbuilt: HashSet<u32> =
             self.objects().filter(|it| matches!(it.body, Body::Kustomization(_))).filter_map(folder).collect();
         homes.retain(|(folder, _), _| !unbuilt.contains(folder));
@@ -89,11 +90,13 @@ impl Cluster<'_> {
                 let reach =
                     if quotas.iter().any(|it| is_rival(*it, *quota)) { Distance::File } else { Distance::Folder };
                 let near = takers.iter().filter(|it| self.distance(it.workload.object, quota.object) <= reach);
-                // Two of one name are variants.
+                // A Deployment and a Rollout of one name are variants.
                 let mut names = HashSet::default();
                 count(
                     *quota,
-                    &near.filter(|it| names.insert(it.workload.object.name())).collect::<Vec<_>>(),
+                    &near
+                        .filter(|it| names.insert((it.workload.object.name(), it.workload.is_stateful())))
+                        .collect::<Vec<_>>(),
                     &mut lacks,
                 );
             }
@@ -128,7 +131,7 @@ impl Cluster<'_> {
     }
 }
 
-pub(in crate::cluster) fn a_quota(object: &Object) -> Option<&Quota> {
+fn a_quota(object: &Object) -> Option<&Quota> {
     if let Body::Quota(body) = &object.body { Some(body) } else { None }
 }
 
@@ -152,7 +155,7 @@ fn count(quota: Of<'_, Quota>, takers: &[&Taker<'_>], lacks: &mut Lacks) {
         let needs = || shares.iter().map(|(it, share)| (it.workload.id, share.saturating_mul(it.ahead)));
         let of_quota = needs().map(|(_, more)| (quota.id, more)).max();
         for (id, more) in needs().chain(of_quota).filter(|(_, more)| used.saturating_add(*more) > hard.value) {
-            let is_certain = surely.saturating_add(if used > hard.value { 0 } else { more }) > hard.value;
+            let is_certain = surely.saturating_add(more) > hard.value;
             let (quota, name, hard) = (quota.title(), name.clone(), hard.clone());
             lacks.entry(id).or_default().push(Lack { quota, name, hard, used, more, largest: largest.id, is_certain });
         }

@@ -229,7 +229,7 @@ impl Cluster<'_> {
     }
 
     pub(super) fn read(&self, repository: &Repository, path: &str) -> Option<String> {
-        (self.beside.as_ref()?.repositories.read)(&format!("{}/{path}", repository.folder.trim_end_matches('/')))
+        self.beside.as_ref()?.repositories.text_of(&format!("{}/{path}", repository.folder.trim_end_matches('/')))
     }
 
     /// Whether the source code in a folder of a repository handles SIGTERM.

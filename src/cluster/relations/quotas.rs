@@ -5,9 +5,8 @@ use std::sync::Arc;
 use foldhash::HashSet;
 
 use super::purpose::{Purpose, Purposes};
-use crate::cluster::numbers::quota::a_quota;
 use crate::cluster::{Cluster, WorkloadRef};
-use crate::model::{Body, Object, Quota};
+use crate::model::{Body, Object};
 
 /// The namespaces of a project that have a quota: whoever runs a cluster keeps those apart from the applications.
 #[derive(Clone, Default)]
@@ -33,17 +32,17 @@ impl Quotas {
 impl Cluster<'_> {
     /// Whether a ResourceQuota may refuse a pod of a workload.
     pub(in crate::cluster) fn is_under_quota(&self, workload: WorkloadRef<'_>) -> bool {
+        let mut near = self.others_near(workload.object, &self.quotas, |body| matches!(body, Body::Quota(_)));
         workload.object.namespace().is_some_and(|namespace| self.owner.with_quota.0.contains(namespace))
-            || self.quotas_near(workload).next().is_some()
+            || near.any(|quota| self.share_namespace(quota, workload.object))
     }
 
     /// Whether one may refuse a budget for it.
     pub(in crate::cluster) fn has_quota_of_budgets(&self, workload: WorkloadRef<'_>) -> bool {
-        self.quotas_near(workload).flat_map(|it| &it.hard).any(|(name, _)| name == "count/poddisruptionbudgets.policy")
-    }
-
-    fn quotas_near<'c>(&'c self, workload: WorkloadRef<'c>) -> impl Iterator<Item = &'c Quota> {
-        let near = self.others_near(workload.object, &self.quotas, |body| matches!(body, Body::Quota(_)));
-        near.filter(move |object| self.share_namespace(object, workload.object)).filter_map(a_quota)
+        const BUDGETS: &str = "count/poddisruptionbudgets.policy";
+        let counts_them =
+            |body: &Body| matches!(body, Body::Quota(it) if it.hard.iter().any(|(name, _)| name == BUDGETS));
+        let mut near = self.others_near(workload.object, &self.quotas_of_budgets, counts_them);
+        near.any(|quota| self.share_namespace(quota, workload.object))
     }
 }

@@ -79,9 +79,9 @@ impl Cluster<'_> {
     /// Whether a repair may be offered for what it makes of a workload as a whole: no second pod where there may be but
     /// one, no update that stops all pods where none did, and none that may wait for ever.
     pub(crate) fn bears(&self, repair: &Repair) -> bool {
-        if repair.changes.iter().any(|change| self.is_misspelled(change) || self.starts_refused_update(change))
-            || self.spells_harm(repair)
-        {
+        let harms =
+            |it: &Change| self.is_misspelled(it) || self.starts_refused_update(it) || self.wakes_under_quota(it);
+        if repair.changes.iter().any(harms) || self.spells_harm(repair) {
             return false;
         }
         let settings: Vec<Setting<'_>> = repair.changes.iter().flat_map(settings).collect();
@@ -135,6 +135,13 @@ impl Cluster<'_> {
             |it: &WorkloadRef<'_>| it.template.as_ref().is_some_and(|it| it.block.span.contains(change.base()));
         !self.lacks().is_empty()
             && self.workload_at(change.base()).filter(is_of_pods).is_some_and(|it| !self.lacks_of(it).is_empty())
+    }
+
+    /// Whether a change switches a workload on whose pods may take the room that a quota has for others.
+    fn wakes_under_quota(&self, change: &Change) -> bool {
+        let (Change::Remove { at } | Change::Set { at, .. }) = change else { return false };
+        let is_off = |it: &WorkloadRef<'_>| it.replicas.known() == Some(&0);
+        at.path == ["replicas"] && self.workload_at(at.base).filter(is_off).is_some_and(|it| self.is_under_quota(it))
     }
 
     /// Whether a change would add a field that is there by a wrong name: both would stay. First that gets its name.

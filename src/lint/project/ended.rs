@@ -26,10 +26,10 @@ pub struct Question<'q> {
     /// Those that run in a project that is in use, however seldom they change: what Flux or Argo CD is told to apply, and
     /// databases, which are written once.
     pub steady: BTreeSet<&'q str>,
-    /// The folders whose kustomizations apply a file.
-    pub appliers: &'q (dyn Fn(SourceId) -> Vec<&'q str> + Sync),
     /// Those of projects that say that they are given up.
     pub given_up: BTreeSet<&'q str>,
+    /// The folders whose kustomizations apply a file.
+    pub appliers: &'q (dyn Fn(SourceId) -> Vec<&'q str> + Sync),
     /// All manifests that were read.
     pub manifests: Vec<&'q str>,
     /// A project without a change since this day has ended.
