@@ -60,7 +60,9 @@ pub(super) fn repositories(mut files: Vec<PathBuf>) -> Repositories {
         .with_commands(move |manifest| called::commands_above(Path::new(manifest), &commands_in))
         .with_appliers(move |manifest| called::is_applied(Path::new(manifest), &*applied_in))
         .with_tellers_of_one_node(move |manifest| one_node_in(&context_of(Path::new(manifest).parent()?)?))
-        .with_given_up(move |manifest| Path::new(manifest).parent().is_some_and(&is_given_up))
+        .with_given_up(move |manifest| {
+            Path::new(manifest).parent().and_then(context_of).is_some_and(|top| is_given_up(&top))
+        })
         .with_old_clusters(old_clusters(makers));
     repositories.with_fillers(|manifest| programs::filler_of(Path::new(manifest))).with_listeners(listens)
 }

@@ -3,13 +3,11 @@
 use std::path::Path;
 
 use super::beside::read;
-use super::paths::context_of;
 
-/// Whether a folder is in such a project.
-pub(super) fn is_given_up(folder: &Path) -> bool {
+/// Whether a folder is the top of such a project.
+pub(super) fn is_given_up(top: &Path) -> bool {
     const OPENING: usize = 6;
-    let readme = context_of(folder).and_then(|top| read(&top.join("README.md")));
-    readme.is_some_and(|text| text.lines().take(OPENING).any(says_so))
+    read(&top.join("README.md")).is_some_and(|text| text.lines().take(OPENING).any(says_so))
 }
 
 /// Whether a line says so of the whole project, and no more: by a sentence, a heading, or a tag in the title.

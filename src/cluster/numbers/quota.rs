@@ -1,11 +1,13 @@
 //! What the pods of a namespace take of its ResourceQuota at least, and for which of them that leaves no room.
 //! Source: kubernetes `pkg/quota/v1/evaluator/core/pods.go`, `podComputeUsageHelper`.
 
+use std::collections::BTreeMap;
+
 use foldhash::{HashMap, HashSet};
 
 use super::resources::{pod_limits, pod_requests};
 use crate::cluster::{Cluster, Distance, Of, WorkloadRef};
-use crate::model::{Body, Object, PodSpec, Quota, Spanned};
+use crate::model::{Body, Object, Quota, Spanned};
 
 /// How many quotas of one namespace and folder are counted.
 const MOST_QUOTAS: usize = 16;
@@ -41,7 +43,8 @@ pub(in crate::cluster) type Lacks = HashMap<u32, Vec<Lack>>;
 /// A workload as a quota counts it.
 struct Taker<'c> {
     workload: WorkloadRef<'c>,
-    spec: &'c PodSpec,
+    requests: BTreeMap<&'c str, i64>,
+    limits: BTreeMap<&'c str, i64>,
     pods: i64,
     /// How many more have to be there before an update stops one.
     ahead: i64,
@@ -92,13 +95,8 @@ impl Cluster<'_> {
                 let near = takers.iter().filter(|it| self.distance(it.workload.object, quota.object) <= reach);
                 // A Deployment and a Rollout of one name are variants.
                 let mut names = HashSet::default();
-                count(
-                    *quota,
-                    &near
-                        .filter(|it| names.insert((it.workload.object.name(), it.workload.is_stateful())))
-                        .collect::<Vec<_>>(),
-                    &mut lacks,
-                );
+                let counted = near.filter(|it| names.insert((it.workload.object.name(), it.workload.is_stateful())));
+                count(*quota, &counted.collect::<Vec<_>>(), &mut lacks);
             }
         }
         lacks
@@ -127,7 +125,8 @@ impl Cluster<'_> {
         let waits = self.rollout_at(workload, pods).filter(|numbers| numbers.unavailable == 0);
         let surge = waits.map_or(0, |numbers| numbers.surge);
         let ahead = if self.strategy_of(workload).keeps_old_pods() { surge } else { surge.min(1) };
-        Some(Taker { workload, spec: &self.template_of(workload)?.spec, pods, ahead })
+        let spec = &self.template_of(workload)?.spec;
+        Some(Taker { workload, requests: pod_requests(spec), limits: pod_limits(spec), pods, ahead })
     }
 }
 
@@ -145,8 +144,7 @@ fn is_rival(one: Of<'_, Quota>, other: Of<'_, Quota>) -> bool {
 fn count(quota: Of<'_, Quota>, takers: &[&Taker<'_>], lacks: &mut Lacks) {
     // A quota of 0 switches a namespace off.
     for (name, hard) in quota.hard.iter().filter(|(_, hard)| hard.value > 0) {
-        let shares: Vec<(&Taker<'_>, i64)> =
-            takers.iter().filter_map(|it| Some((*it, share(name, it.spec)?))).collect();
+        let shares: Vec<(&Taker<'_>, i64)> = takers.iter().filter_map(|it| Some((*it, share(name, it)?))).collect();
         let taken = || shares.iter().map(|(it, share)| (it.workload, share.saturating_mul(it.pods)));
         let Some((largest, _)) = taken().max_by_key(|(_, amount)| *amount) else { continue };
         let used = taken().map(|(_, amount)| amount).fold(0, i64::saturating_add);
@@ -163,13 +161,15 @@ fn count(quota: Of<'_, Quota>, takers: &[&Taker<'_>], lacks: &mut Lacks) {
 }
 
 /// What one pod takes of one of `spec.hard`, if anything.
-fn share(name: &str, spec: &PodSpec) -> Option<i64> {
+fn share(name: &str, taker: &Taker<'_>) -> Option<i64> {
     let taken = match (name, name.split_once('.')) {
         ("pods" | "count/pods", _) => Some(1000),
         (resource @ ("cpu" | "memory" | "ephemeral-storage"), _) | (_, Some(("requests", resource))) => {
-            pod_requests(spec).remove(resource)
+            taker.requests.get(resource).copied()
         }
-        (_, Some(("limits", resource @ ("cpu" | "memory" | "ephemeral-storage")))) => pod_limits(spec).remove(resource),
+        (_, Some(("limits", resource @ ("cpu" | "memory" | "ephemeral-storage")))) => {
+            taker.limits.get(resource).copied()
+        }
         _ => None,
     };
     taken.filter(|taken| *taken > 0)
