@@ -15,6 +15,7 @@ mod kustomization;
 mod live;
 mod placeholder;
 mod pod;
+mod postgres;
 mod probe;
 mod quantity;
 mod quota;
@@ -33,6 +34,7 @@ pub use decode::{DROPPED, REQUIRED};
 pub use delivery::{ArgoSync, Delivery, Folder, Kept};
 pub use field::{Amount, Field, Label, Labels, Spanned};
 pub use kinds::{group_of, is_custom, relevant};
+pub(crate) use kinds::{is_postgres, is_wanted};
 pub(crate) use kubectl::{kubectl, resource};
 #[cfg(feature = "cli")]
 pub(crate) use kustomization::may_meet_a_fix;
@@ -43,6 +45,7 @@ pub use pod::{
     Affinity, Claim, Container, ContainerPort, EnvSource, EnvVar, Lifecycle, Mount, PodSpec, PodTemplate, PortRef,
     Request, SpreadConstraint, Storage, Term, Toleration, Volume,
 };
+pub use postgres::Postgres;
 pub use probe::{Action, Actions, Hook, Probe};
 pub(crate) use quantity::as_quantity;
 pub use quantity::thousandths;
@@ -193,6 +196,8 @@ pub enum Body {
     ServiceMonitor(Box<ServiceMonitor>),
     /// `APIService`: it says which Service the API server asks, and no rule speaks of it.
     ApiService(Box<ApiService>),
+    /// A `Cluster` of CloudNativePG.
+    Postgres(Postgres),
     /// A custom resource, or a kind that does not matter here.
     Other,
 }

@@ -44,6 +44,7 @@ mod nginx_fast_shutdown;
 mod no_rollback_history;
 mod no_spread;
 mod object_rejected;
+mod operator_budget_blocks_drain;
 mod package_manager_as_pid1;
 mod patch_without_effect;
 mod pdb_blocks_eviction;
@@ -656,6 +657,18 @@ pub static RULES: &[Rule] = &[
         replaces: &["all"],
         page: include_str!("../rules/object-rejected.md"),
         check: object_rejected::check,
+    },
+    Rule {
+        id: "operator-budget-blocks-drain",
+        summary: "An operator makes a budget that keeps the only pod of a database on its node",
+        group: Group::Budgets,
+        severity: Severity::Warning,
+        enabled: true,
+        fix: None,
+        since: "0.1.0",
+        replaces: &[],
+        page: include_str!("../rules/operator-budget-blocks-drain.md"),
+        check: operator_budget_blocks_drain::check,
     },
     Rule {
         id: "package-manager-as-pid1",

@@ -19,6 +19,7 @@ pub(super) mod mounted;
 pub(super) mod own_image;
 mod packed;
 pub(super) mod pin;
+mod postgres;
 pub(super) mod process;
 pub(super) mod refusal;
 pub(super) mod rejected;

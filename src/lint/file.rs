@@ -355,7 +355,7 @@ impl File {
                 repair: None,
             }
         }));
-        let relevant = |kind: &str| model::relevant(kind) || kind == "ConfigMap" && model::tells_stop_time(document);
+        let relevant = |kind: &str| model::is_wanted(kind, document);
         match yaml::look(text, range.clone(), &relevant) {
             Look::Outline(Outline { kind: Said::Word(kind), api_version: Said::Word(api_version) }) => {
                 self.skip_document(id, (api_version, kind), document, &range, number);

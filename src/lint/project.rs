@@ -259,8 +259,8 @@ impl<'f> Project<'f> {
             findings.extend(found.into_iter().filter_map(|(rule, mut finding)| {
                 let of = self.cluster.file_of(finding.subject);
                 let counts = self.worlds.is_none_or(|worlds| worlds.weigh_written(rule, &mut finding, of));
-                if finding.message.contains(DROPPED) {
-                    self.tell_who_drops(&mut finding);
+                if rule.id == "wrong-type" || finding.message.contains(DROPPED) {
+                    self.tell_who_applies(&mut finding);
                 }
                 // Beside a forgotten file a budget that is built has more pods than are written there.
                 let miscounts = || rule.id == BLOCKS_DRAINS && of.is_some_and(|id| self.fate(id) == Some(Fate::Built));
@@ -326,12 +326,13 @@ impl<'f> Project<'f> {
         self.cluster.guards_one_of(finding.subject, built)
     }
 
-    /// Says what becomes of an unknown field in a file that Flux or Argo CD applies as it is written.
-    fn tell_who_drops(&self, finding: &mut Finding) {
+    /// Says what becomes of a wrong field in a file that Flux or Argo CD applies as it is written.
+    fn tell_who_applies(&self, finding: &mut Finding) {
         let Some((worlds, file)) = self.worlds.zip(self.file(finding.span.source)) else { return };
         let (folder, object) = (folder_of(file.source.location()), locate::object_at(file, finding.span));
         if worlds.is_written_for_flux(folder) {
             dropped::by_flux(finding, object);
+            dropped::quoted_by_flux(finding, object);
         } else {
             dropped::by_argo_cd(finding, object, &syncs_written(&worlds.appliers, folder));
         }

@@ -1,12 +1,24 @@
 //! Which kinds matter.
 
-use super::served;
 use super::workload::WorkloadKind;
+use super::{served, tells_stop_time};
+
+const CLOUDNATIVE_PG: &str = "postgresql.cnpg.io";
 
 /// Whether a document of this kind can matter, so that it has to be parsed. Of others only kind and version are noted.
 pub fn relevant(kind: &str) -> bool {
     let item = kind.strip_suffix("List").unwrap_or(kind);
     item.is_empty() || kind == "Template" || RELEVANT.binary_search(&item).is_ok() || served::is_misspelled(item)
+}
+
+/// The same, and for kinds of which only some documents do.
+pub(crate) fn is_wanted(kind: &str, document: &str) -> bool {
+    relevant(kind) || kind == "ConfigMap" && tells_stop_time(document) || is_postgres(kind, document)
+}
+
+/// Whether a `Cluster` is that of CloudNativePG, by a text with its `apiVersion`: many projects have a kind of this name.
+pub(crate) fn is_postgres(kind: &str, text: &str) -> bool {
+    kind == "Cluster" && text.contains(CLOUDNATIVE_PG)
 }
 
 /// The group of an `apiVersion`; empty for the core.
@@ -61,6 +73,7 @@ pub(super) enum Kind {
     ArgoApplicationSet,
     ServiceMonitor,
     ApiService,
+    Postgres,
     Other,
 }
 
@@ -114,6 +127,7 @@ impl Kind {
             ("monitoring.coreos.com" | "azmonitoring.coreos.com", "ServiceMonitor")
             | ("operator.victoriametrics.com", "VMServiceScrape") => Self::ServiceMonitor,
             ("apiregistration.k8s.io", "APIService") => Self::ApiService,
+            (CLOUDNATIVE_PG, "Cluster") => Self::Postgres,
             _ => Self::Other,
         }
     }

@@ -4,6 +4,7 @@ mod delivery;
 mod kustomization;
 mod misplaced;
 mod pod;
+mod postgres;
 mod probe;
 mod quota;
 mod scaling;
@@ -303,6 +304,7 @@ fn rules(kind: Kind) -> (Schema, &'static Mapping) {
         | Kind::ArgoApplicationSet
         | Kind::ServiceMonitor
         | Kind::ApiService
+        | Kind::Postgres
         | Kind::Quota
         | Kind::StorageClass
         | Kind::PriorityClass
@@ -400,6 +402,7 @@ fn body(kind: Kind, object: &Fields<'_, '_>, metadata: &Metadata, api_version: &
         Kind::ArgoApplicationSet => Body::Delivery(Box::new(delivery::argo_set(object))),
         Kind::ServiceMonitor => Body::ServiceMonitor(Box::new(service::service_monitor(object))),
         Kind::ApiService => Body::ApiService(Box::new(service::api_service(object))),
+        Kind::Postgres => Body::Postgres(postgres::postgres(object, metadata)),
         Kind::Other => Body::Other,
     }
 }

@@ -66,7 +66,9 @@ impl Relations {
                     targets.dedup();
                     self.routes.insert(id, &targets);
                 }
-                Body::Delivery(_) | Body::Other if is_custom(object.group()) && !object.group().contains('$') => {
+                Body::Delivery(_) | Body::Postgres(_) | Body::Other
+                    if is_custom(object.group()) && !object.group().contains('$') =>
+                {
                     self.custom.push(id);
                     self.scalers.extend(scales_pods(&object.kind.value).then_some(id));
                 }

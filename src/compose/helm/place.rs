@@ -190,7 +190,7 @@ enum Matters {
 
 fn matters(text: &str, range: Range<u32>) -> Matters {
     let document = text.get(range.start as usize..range.end as usize).unwrap_or("");
-    let relevant = |kind: &str| model::relevant(kind) || kind == "ConfigMap" && model::tells_stop_time(document);
+    let relevant = |kind: &str| model::is_wanted(kind, document);
     match yaml::look(text, range, &relevant) {
         Look::Outline(Outline { kind: Said::Word(kind), api_version: Said::Word(version) })
             if model::is_custom(model::group_of(version)) =>

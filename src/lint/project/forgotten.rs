@@ -24,8 +24,11 @@ pub(super) fn settle(
                 let file = files.get(id.0 as usize).copied().flatten()?;
                 let location = file.source.location();
                 let is_by_hand = |path: &str| repositories.is_some_and(|all| all.is_applied(path));
-                let is_unordered =
-                    || worlds.is_excluded(location) || worlds.passes_over(file) && !is_by_hand(folder_of(location));
+                let folder = folder_of(location);
+                let is_unordered = || {
+                    worlds.is_excluded(location)
+                        || (worlds.passes_over(file) || worlds.is_retired(folder)) && !is_by_hand(folder)
+                };
                 let who = worlds.is_kept_from(id).or_else(|| is_unordered().then_some("Argo CD"));
                 who.filter(|_| !is_by_hand(location))
             })

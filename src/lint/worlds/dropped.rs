@@ -1,4 +1,4 @@
-//! What becomes of a field that the API does not know, by who applies it.
+//! What becomes of a field that the API does not take, by who applies it.
 
 use crate::finding::{Finding, Severity};
 use crate::model::{ArgoSync, DROPPED, HARMLESS, LASTING, Object, REQUIRED, group_of, is_custom};
@@ -13,6 +13,15 @@ pub(in crate::lint) fn by_flux(finding: &mut Finding, object: Option<&Object>) {
         finding.message = format!("{what}Flux refuses it, and with it all that its Kustomization applies");
     } else {
         drop_it(finding, "Flux drops it without a word");
+    }
+}
+
+/// Flux has Kustomize build a plain folder, too, which makes a string of each annotation of an object itself.
+pub(in crate::lint) fn quoted_by_flux(finding: &mut Finding, object: Option<&Object>) {
+    let mut annotations = object.into_iter().flat_map(|object| &object.metadata.annotations.entries);
+    if annotations.any(|it| (it.place().start..it.place().end).contains(&finding.span.start)) {
+        finding.message.push_str("; Flux makes one of it");
+        finding.severity = Some(Severity::Info);
     }
 }
 

@@ -52,7 +52,10 @@ impl Worlds {
             let problems = problems.iter().filter(|problem| is_whole || !lacks_an_object(problem));
             let is_among = |folders: &BTreeSet<String>| world.folder.as_ref().is_some_and(|it| folders.contains(it));
             if is_among(&passed_over) || is_among(&self.left_over) {
-                beside.extend(problems.map(|problem| of_nobody(problem, &world.rendering.name)));
+                let why = format!("nothing names `{}`", world.rendering.name);
+                beside.extend(problems.map(|problem| of_nobody(problem, &why)));
+            } else if self.is_never_built(world, calls) {
+                beside.extend(problems.map(|problem| of_nobody(problem, "Argo CD reads this folder file by file")));
             } else {
                 let is_plain = LazyCell::new(|| self.is_for_kubectl(world, calls));
                 let as_it_counts = |problem: &Problem| {
@@ -156,6 +159,12 @@ impl Worlds {
                 && key().is_some_and(|key| SETTINGS.contains(&key))
         };
         problem.kind == ProblemKind::Refused && self.is_by_flux(world) && kustomizations.iter().any(has_it)
+    }
+
+    /// Whether a folder with problems is applied without its kustomization, which nobody else is told to build.
+    fn is_never_built(&self, world: &World, calls: Calls<'_>) -> bool {
+        let folder = world.folder.as_ref().filter(|_| !world.rendering.problems.is_empty());
+        folder.is_some_and(|it| self.is_read_as_files(it) && !Called::new(&calls(it), &self.recipes).has(it))
     }
 
     /// Whether somebody is told to apply a folder by `kubectl apply -k`, in a project without Flux and Argo CD.
@@ -314,12 +323,12 @@ struct Neglected {
     told: BTreeSet<SourceId>,
 }
 
-/// What is wrong in a folder that nobody is told to apply.
-fn of_nobody(problem: &Problem, folder: &str) -> Problem {
+/// What is wrong in a folder that nobody is told to build.
+fn of_nobody(problem: &Problem, why: &str) -> Problem {
     if !problem.kind.ends_build() {
         return problem.clone();
     }
-    let message = format!("{}, but nothing names `{folder}`", problem.message);
+    let message = format!("{}, but {why}", problem.message);
     Problem { kind: ProblemKind::Outside, message, ..problem.clone() }
 }
 

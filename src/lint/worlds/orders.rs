@@ -199,6 +199,8 @@ fn flux_folders(file: &File, recipes: &Recipes, foreign: &BTreeSet<Span>) -> imp
 pub(in crate::lint) struct Applier {
     /// The file that says so.
     order: SourceId,
+    /// Whether somebody has put that aside.
+    is_aside: bool,
     target: Target,
     /// The files of its folder that it leaves out. As with Argo CD, `*` goes into folders.
     exclude: Option<GlobMatcher>,
@@ -225,6 +227,7 @@ impl Applier {
         let patches_pods = delivery(set).is_some_and(|delivery| delivery.patches_pods);
         Self {
             order: file.id,
+            is_aside: Purpose::of(&file.source) == Purpose::Aside,
             target,
             exclude: None,
             keeps,
@@ -254,6 +257,7 @@ impl Applier {
                 };
                 Some(Self {
                     order: file.id,
+                    is_aside: Purpose::of(&file.source) == Purpose::Aside,
                     target,
                     exclude: folder.exclude.known().and_then(|glob| Some(Glob::new(glob).ok()?.compile_matcher())),
                     keeps: delivery.keeps.clone(),
@@ -318,6 +322,21 @@ impl Worlds {
         let folder = folder_of(location);
         let all = || self.appliers.iter().filter(|applier| applier.applies(folder) || applier.may_apply(folder));
         self.appliers.iter().any(|it| leaves_out(it) && it.applies(folder)) && all().all(leaves_out)
+    }
+
+    /// Whether only applications of Argo CD that were put aside lead to a folder, while others are in force.
+    pub(in crate::lint) fn is_retired(&self, folder: &str) -> bool {
+        let mut in_force = self.appliers.iter().filter(|it| !it.is_aside).peekable();
+        self.appliers.iter().any(|it| it.is_aside && it.sync.is_some() && it.applies(folder))
+            && in_force.peek().is_some()
+            && !in_force.any(|it| up_from(folder).any(|above| it.builds(above) || it.may_apply(above)))
+    }
+
+    /// Whether all who apply a folder have `directory.recurse`, with which Argo CD builds no kustomization.
+    /// Source: argo-cd `pkg/apis/application/v1alpha1/types.go`, `ExplicitType`.
+    pub(super) fn is_read_as_files(&self, folder: &str) -> bool {
+        let mut all = self.appliers.iter().filter(|it| it.builds(folder) || it.may_apply(folder)).peekable();
+        all.peek().is_some() && all.all(|it| it.sync.is_some() && matches!(it.target, Target::Deep(_)))
     }
 
     /// Whether Argo CD is told to apply other things in place of a plain file that no order may lead to: a chart with one

@@ -111,7 +111,10 @@ fn print<'s>(built: &Built<'s>, text_of: &dyn Fn(Span) -> Option<&'s str>, rende
     let text_of = |place| text_of(place);
     let mut printer = Printer::new(Look::Written, &text_of);
     for object in &built.objects {
-        if model::relevant(object.kind()) || object.kind() == "ConfigMap" && tells_stop_time(&object.root) {
+        if model::relevant(object.kind())
+            || model::is_postgres(object.kind(), object.api_version())
+            || object.kind() == "ConfigMap" && tells_stop_time(&object.root)
+        {
             printer.add(&object.root);
         } else if model::is_custom(model::group_of(object.api_version())) {
             let names = object.root.entries().iter().filter(|entry| ["apiVersion", "kind"].contains(&&*entry.key));

@@ -60,6 +60,7 @@ pub(super) const ASIDE: &[&str] = &[
     "archive",
     "archived",
     "attic",
+    "bak",
     "deprecated",
     "disabled",
     "graveyard",
