@@ -149,7 +149,8 @@ impl Baseline {
             }
             for &number in &in_order {
                 let Some(name) = names.get(number).filter(|_| !known.contains_key(&number)) else { continue };
-                let entry = by_name.get_mut(&name.clone().without_severity()).and_then(Vec::pop);
+                let mut take = |name: Entry| by_name.get_mut(&name.without_severity()).and_then(Vec::pop);
+                let entry = take(name.clone()).or_else(|| take(name.clone().without_word()));
                 known.extend(entry.map(|entry| (number, entry)));
             }
         }
@@ -175,6 +176,7 @@ impl Baseline {
                 met.insert(*entry);
             }
         }
+        moved::out_of_gone_files(&self.findings, &names, &ground.objects, &mut known);
         sorted.moved =
             moved.into_iter().map(|((file, object), to)| ((file.to_owned(), object.to_owned()), to)).collect();
         for (number, (mut diagnostic, name)) in diagnostics.into_iter().zip(names).enumerate() {
@@ -216,6 +218,12 @@ impl Baseline {
             None => (!is_stale(entry)).then(|| entry.clone()),
         });
         Self { version: VERSION, findings: findings.chain(sorted.more.iter().cloned()).collect() }
+    }
+
+    /// Takes in entries of another baseline in the same folder.
+    #[cfg(feature = "cli")]
+    pub(crate) fn keep<'e>(&mut self, entries: impl Iterator<Item = &'e Entry>) {
+        self.findings.extend(entries.cloned());
     }
 
     /// How many entries name another place than they would today.

@@ -172,7 +172,8 @@ fn check(options: &Check) -> Result<Exit, Failure> {
         if whole {
             let sources = Sources::new(files.iter().map(|file| (file.id(), file.source())));
             let is_named = options.config.is_some();
-            idle.replace(exemptions::judge(&checked.silenced, &sources, &settings, &locations, is_named));
+            let unjudged = worlds.unjudged(files.iter());
+            idle.replace(exemptions::judge(&checked.silenced, &sources, &settings, &locations, &unjudged, is_named));
         }
         if news.has_to_compare(&checked, &files, !idle.borrow().is_empty()) {
             known.get_or_init(|| {
@@ -272,7 +273,13 @@ fn check(options: &Check) -> Result<Exit, Failure> {
     }
     found.unreadable.iter().for_each(Unreadable::announce);
     if let Some(reason) = &options.add_ignore {
-        let exit = add_ignore::write(&report, options.fail_on(settings.fail_on()), reason, !options.paths.is_empty())?;
+        let exit = add_ignore::write(
+            &report,
+            options.fail_on(settings.fail_on()),
+            reason,
+            !options.paths.is_empty(),
+            &settings,
+        )?;
         return Ok(if found.failures.is_empty() { exit } else { Exit::Failure });
     }
     let written = {

@@ -80,11 +80,10 @@ impl Ignore {
             let help = near.map_or("`lameduck rules` lists them all".to_owned(), |near| format!("write `{near}`"));
             return Some(self.problem(format!("there is no rule or group `{unknown}` to ignore"), help));
         }
-        let ran = |name: &String| RULES.iter().any(|rule| rule.is_called(name) && config.selects(rule));
         let nothing = || format!("this keeps nothing quiet: {} finds nothing here", quoted(&self.rules));
         let repair = self.is_comment.then(|| Repair::safe("remove the comment").uncomment(self.place));
         let problem = || Problem { repair, ..self.problem(nothing(), "remove it".to_owned()) };
-        self.rules.iter().all(ran).then(problem)
+        all_ran(&self.rules, config).then(problem)
     }
 
     fn problem(&self, message: String, help: String) -> Problem {
@@ -97,6 +96,14 @@ impl Ignore {
             repair: None,
         }
     }
+}
+
+/// Whether some rules run, and of a group all that do by default: only then nothing found means that nothing is there.
+pub(crate) fn all_ran(names: &[String], config: &Config) -> bool {
+    names.iter().all(|name| {
+        let called = || RULES.iter().filter(|rule| rule.is_called(name));
+        called().any(|rule| config.selects(rule)) && called().all(|rule| config.selects(rule) || !rule.enabled)
+    })
 }
 
 fn quoted(rules: &[String]) -> String {

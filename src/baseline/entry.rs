@@ -28,7 +28,13 @@ pub struct Entry {
     container: String,
     /// The field. Items of lists are not numbered, because they move.
     pub path: String,
+    /// The word that is wrong, where the field does not tell: an item of `resources`, or a key in a template.
+    #[serde(default, skip_serializing_if = "String::is_empty")]
+    word: String,
 }
+
+/// Rules of which two findings may differ in nothing but a word.
+const BY_WORD: &[&str] = &["duplicate-key", "kustomization-refused", "misspelled-field"];
 
 const SEVERITIES: [Severity; 3] = [Severity::Error, Severity::Warning, Severity::Info];
 
@@ -46,6 +52,7 @@ impl Entry {
             object: diagnostic.object.as_ref().map_or(String::new(), ToString::to_string),
             container: diagnostic.container.as_ref().or(diagnostic.within.as_ref()).cloned().unwrap_or_default(),
             path: without_numbers(&diagnostic.path),
+            word: source.and_then(|source| word_of(diagnostic, source)).unwrap_or_default().to_owned(),
         }
     }
 
@@ -107,6 +114,15 @@ impl Entry {
         Self { severity: None, ..self }
     }
 
+    pub(super) fn without_word(self) -> Self {
+        Self { word: String::new(), ..self }
+    }
+
+    /// What stays of it when its file moves.
+    pub(super) fn anywhere(&self) -> Self {
+        Self { file: String::new(), severity: None, ..self.clone() }
+    }
+
     /// The same where its object is now.
     pub(super) fn moved(&self, moved: &Moved<'_>) -> Self {
         match moved.get(&(self.file.as_str(), self.object.as_str())) {
@@ -114,6 +130,17 @@ impl Entry {
             None => self.clone(),
         }
     }
+}
+
+fn word_of<'s>(diagnostic: &Diagnostic, source: &'s Source) -> Option<&'s str> {
+    let Diagnostic { rule, path, finding, .. } = diagnostic;
+    if !BY_WORD.contains(&rule.id) || !(path.is_empty() || path.ends_with(']')) {
+        return None;
+    }
+    let view = source.view_at(finding.span.start);
+    let place = finding.span.counted_from(view.start);
+    let word = view.text.get(place.start as usize..place.end as usize)?.trim_matches(['"', '\'']);
+    (!word.contains(char::is_whitespace)).then(|| word.trim_start_matches(['.', '/']))
 }
 
 /// `spec.containers[].image` of `spec.containers[2].image`. Keys in brackets are quoted, and stay.

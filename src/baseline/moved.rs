@@ -10,6 +10,8 @@ use super::Entry;
 pub struct Objects {
     files: BTreeMap<String, BTreeSet<String>>,
     unclear: BTreeSet<String>,
+    /// All files, where these are known.
+    pub(crate) present: BTreeSet<String>,
 }
 
 impl Objects {
@@ -83,6 +85,38 @@ fn follow<'e>(known: &BTreeSet<(&'e str, &'e str)>, moved: &mut Moved<'e>) {
         let all = known.iter().filter(|(from, object)| *from == file && !object.is_empty());
         if targets.len() == 1 && all.clone().all(|at| moved.contains_key(at)) {
             moved.extend(targets.into_iter().map(|target| ((file, object), (target, String::new()))));
+        }
+    }
+}
+
+/// Gives the entries of files that are gone to the same findings in files without entries: no object is written in a
+/// template or a kustomization, by which to follow it. `known` has the number of the entry for each number of a finding.
+pub(super) fn out_of_gone_files(
+    entries: &[Entry],
+    findings: &[Entry],
+    objects: &Objects,
+    known: &mut BTreeMap<usize, usize>,
+) {
+    let is_gone =
+        |file: &str| !objects.present.is_empty() && !objects.present.contains(file) && !objects.is_unclear(file);
+    let met: BTreeSet<usize> = known.values().copied().collect();
+    let mut lost: BTreeMap<Entry, Vec<(usize, &str)>> = BTreeMap::new();
+    for (number, entry) in entries.iter().enumerate().filter(|(number, it)| !met.contains(number) && is_gone(&it.file))
+    {
+        lost.entry(entry.anywhere()).or_default().push((number, &entry.file));
+    }
+    if lost.is_empty() {
+        return;
+    }
+    let old: BTreeSet<&str> = entries.iter().map(|entry| entry.file.as_str()).collect();
+    for (number, finding) in findings.iter().enumerate().filter(|(_, it)| !old.contains(it.file.as_str())) {
+        let Some(alike) = lost.get_mut(&finding.anywhere()).filter(|_| !known.contains_key(&number)) else { continue };
+        // Without an object that has a name, only the file's own name tells.
+        let fits =
+            |file: &str| finding.object.contains(' ') || file.rsplit('/').next() == finding.file.rsplit('/').next();
+        let fitting = alike.iter().enumerate().filter(|(_, (_, file))| fits(file));
+        if let Some((at, _)) = fitting.max_by_key(|(_, (_, file))| likeness(file, &finding.file)) {
+            known.insert(number, alike.swap_remove(at).0);
         }
     }
 }

@@ -6,10 +6,11 @@ use std::path::{Path, PathBuf};
 
 use super::exit::{Exit, Failure};
 use super::{output, terminal};
+use crate::config::Settings;
 use crate::finding::{Edit, Severity};
 use crate::report::{Diagnostic, Report};
-use crate::source::{Role, Source, SourceId};
-use crate::suppress::{self, comment_edits};
+use crate::source::{Role, Source, SourceId, way};
+use crate::suppress::{self, Obstacle, comment_edits};
 use crate::words::count;
 
 /// Refuses what no comment can be written to.
@@ -28,6 +29,7 @@ pub(super) fn write(
     threshold: Option<Severity>,
     reason: &str,
     has_paths: bool,
+    settings: &Settings,
 ) -> Result<Exit, Failure> {
     let counts = |severity| threshold.is_some_and(|threshold| severity >= threshold);
     let mut by_source: BTreeMap<SourceId, Vec<&Diagnostic>> = BTreeMap::new();
@@ -38,12 +40,9 @@ pub(super) fn write(
     let mut left: Vec<Left> = Vec::new();
     let mut failed = false;
     for (id, diagnostics) in by_source {
-        let Some(source) = report.sources.get(id.0 as usize).filter(|source| source.role == Role::Focus) else {
-            continue;
-        };
-        if !has_paths && source.path.starts_with("../") {
-            let why = |diagnostic| Left { source, diagnostic, why: "it is outside of this folder".to_owned() };
-            left.extend(diagnostics.into_iter().map(why));
+        let Some(source) = report.sources.get(id.0 as usize) else { continue };
+        if let Some(why) = left_alone(source, has_paths) {
+            left.extend(diagnostics.into_iter().map(|diagnostic| Left { source, diagnostic, why: why.to_owned() }));
             continue;
         }
         let (rendered, written): (Vec<&Diagnostic>, Vec<&Diagnostic>) =
@@ -55,8 +54,7 @@ pub(super) fn write(
         let number = written.len();
         let (edits, without) = comment_edits(source, written, reason);
         let silenced = number - without.len();
-        let why =
-            |(diagnostic, obstacle): (_, suppress::Obstacle)| Left { source, diagnostic, why: obstacle.why().into() };
+        let why = |(diagnostic, obstacle)| Left { source, diagnostic, why: why_not(diagnostic, obstacle).to_owned() };
         left.extend(without.into_iter().map(why));
         if edits.is_empty() {
             continue;
@@ -69,12 +67,30 @@ pub(super) fn write(
             }
         }
     }
-    output::write(None, |out| say(&left, (quiet, files), reason, out))?;
+    output::write(None, |out| say(&left, (quiet, files), reason, settings, out))?;
     Ok(match (failed, left.is_empty()) {
         (true, _) => Exit::Failure,
         (false, true) => Exit::Clean,
         (false, false) => Exit::Findings,
     })
+}
+
+/// Why a file is not written to.
+fn left_alone(source: &Source, has_paths: bool) -> Option<&'static str> {
+    if !has_paths && source.path.starts_with("../") {
+        return Some("it is outside of this folder");
+    }
+    (source.role != Role::Focus).then_some("this file was not named")
+}
+
+/// Why no comment is written for a finding.
+fn why_not(diagnostic: &Diagnostic, obstacle: Obstacle) -> &'static str {
+    match obstacle {
+        Obstacle::Broken | Obstacle::Json if diagnostic.built.as_ref().is_some_and(|built| built.is_chart) => {
+            "it is a template, where a comment has to be written by hand"
+        }
+        _ => obstacle.why(),
+    }
 }
 
 /// A finding that has no comment.
@@ -100,7 +116,13 @@ fn insert(source: &Source, edits: &[Edit]) -> Result<(), Failure> {
 }
 
 /// Says how much was done, and how to keep the rest quiet in the configuration.
-fn say(left: &[Left<'_>], (quiet, files): (usize, usize), reason: &str, out: &mut dyn io::Write) -> io::Result<()> {
+fn say(
+    left: &[Left<'_>],
+    (quiet, files): (usize, usize),
+    reason: &str,
+    settings: &Settings,
+    out: &mut dyn io::Write,
+) -> io::Result<()> {
     match quiet {
         0 => writeln!(out, "no comment written")?,
         _ => writeln!(out, "{} kept quiet in {}", count(quiet, "finding"), count(files, "file"))?,
@@ -113,35 +135,32 @@ fn say(left: &[Left<'_>], (quiet, files): (usize, usize), reason: &str, out: &mu
         let line = source.position(diagnostic.finding.span.start).line;
         writeln!(out, "{}:{line}: {}: {why}", source.path, diagnostic.rule.id)?;
     }
-    let entries: Vec<String> = left.iter().filter_map(|left| entry(left, reason)).collect();
-    if entries.is_empty() {
-        return Ok(());
+    // A new configuration would take the place of the one above it.
+    let mut by_file: BTreeMap<Option<&str>, BTreeSet<String>> = BTreeMap::new();
+    for one in left.iter().filter(|one| !suppress::is_unsilenceable(one.diagnostic.rule.id)) {
+        let file = settings.file_for(one.source.location());
+        let path = file.map_or_else(|| one.source.path.clone(), |file| way(file.folder(), one.source.location()));
+        by_file.entry(file.map(|file| file.path.as_str())).or_default().insert(entry(one.diagnostic, &path, reason));
     }
-    writeln!(out, "\nTo keep them quiet all the same, write to the lameduck.yaml of this folder:\n\nexemptions:")?;
-    let mut seen = BTreeSet::new();
-    entries.iter().filter(|entry| seen.insert(*entry)).try_for_each(|entry| out.write_all(entry.as_bytes()))
+    for (file, entries) in by_file {
+        let file = file.unwrap_or("the lameduck.yaml of this folder");
+        writeln!(out, "\nTo keep them quiet all the same, write to {file}:\n\nexemptions:")?;
+        entries.iter().try_for_each(|entry| out.write_all(entry.as_bytes()))?;
+    }
+    Ok(())
 }
 
 /// An exemption for one object and rule.
-fn entry(left: &Left<'_>, reason: &str) -> Option<String> {
-    let Left { source, diagnostic, .. } = left;
-    if suppress::is_unsilenceable(diagnostic.rule.id) {
-        return None;
-    }
+fn entry(diagnostic: &Diagnostic, path: &str, reason: &str) -> String {
     let reason = if reason.trim().is_empty() { "why this may stay" } else { reason };
     let mut entry = format!("  - rules: [{}]\n", diagnostic.rule.id);
     let object = diagnostic.object.clone().unwrap_or_default();
-    let fields = [
-        ("path", source.path.as_str()),
-        ("kind", &object.kind),
-        ("namespace", &object.namespace),
-        ("name", &object.name),
-    ];
+    let fields = [("path", path), ("kind", &object.kind), ("namespace", &object.namespace), ("name", &object.name)];
     for (key, value) in fields.into_iter().filter(|(_, value)| !value.is_empty()) {
         entry += &format!("    {key}: {}\n", quoted(&literal(value)));
     }
     entry += &format!("    reason: {}\n", quoted(reason));
-    Some(entry)
+    entry
 }
 
 /// A glob that matches this text only.

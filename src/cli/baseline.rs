@@ -32,7 +32,7 @@ struct Known {
     file: PathBuf,
     /// Of the file, like the location of a source, with a `/` behind it.
     folder: String,
-    /// Empty when it is to be written.
+    /// Empty when it is to be written, and cannot be read.
     baseline: Baseline,
 }
 
@@ -40,6 +40,7 @@ struct Known {
 #[derive(Default)]
 pub(super) struct Around {
     objects: Vec<(String, String)>,
+    files: Vec<String>,
     unclear: Vec<String>,
     /// Whether all that there is was read.
     is_whole: bool,
@@ -52,6 +53,7 @@ impl Around {
         for file in files {
             let location = file.source().location();
             around.objects.extend(file.objects().map(|object| (object.to_string(), location.to_owned())));
+            around.files.push(location.to_owned());
             if file.is_unclear() {
                 around.unclear.push(location.to_owned());
             }
@@ -65,6 +67,7 @@ impl Around {
         let mut objects = Objects::default();
         if self.is_whole {
             self.objects.iter().for_each(|(object, location)| objects.add(object.clone(), &way(folder, location)));
+            objects.present = self.files.iter().map(|location| way(folder, location)).collect();
         }
         self.unclear.iter().for_each(|location| objects.add_unclear(way(folder, location)));
         objects
@@ -72,7 +75,7 @@ impl Around {
 }
 
 impl Baselines {
-    /// Reads the baselines, unless they are to be written.
+    /// Reads the baselines.
     pub(super) fn read(
         options: &Check,
         settings: &Settings,
@@ -88,7 +91,10 @@ impl Baselines {
             return Err(Failure::new("there is no baseline")
                 .help("name a file with `--baseline FILE`, or with `baseline: FILE` in lameduck.yaml"));
         }
-        let baseline = |file: &Path| if options.write_baseline { Ok(Baseline::default()) } else { read(file, bytes) };
+        let baseline = |file: &Path| match read(file, bytes) {
+            Err(_) if options.write_baseline => Ok(Baseline::default()),
+            outcome => outcome,
+        };
         Self::open(files, is_named, &baseline)
     }
 
@@ -131,13 +137,21 @@ impl Baselines {
         self.all.is_empty()
     }
 
-    /// Writes all findings of a report to the baselines of their files.
+    /// Writes all findings of a report to the baselines of their files. What these accept in files that were not to be
+    /// reported in stays.
     pub(super) fn write(&self, report: &Report, settings: &Settings) -> Result<Exit, Failure> {
+        let looked_at = looked_at(report);
         let sources = Sources::from(&*report.sources);
         for known in &self.all {
             let here = report.diagnostics.iter().filter(|diagnostic| self.holds(known, diagnostic, &sources, settings));
             let here: Vec<Diagnostic> = here.cloned().collect();
-            let baseline = Baseline::beside(&here, &sources, &known.folder);
+            let mut baseline = Baseline::beside(&here, &sources, &known.folder);
+            let ground = Ground { folder: known.folder.clone(), ..Ground::default() };
+            let outcome = known.baseline.sort_out(here, &sources, &ground, "");
+            baseline.keep(known.baseline.unmet(&outcome).filter(|entry| {
+                let location = known.location(entry, &outcome);
+                !looked_at.contains(location.as_str()) && settings.includes(&location) && Path::new(&location).exists()
+            }));
             output::write(Some(&known.file), |out| out.write_all(baseline.to_text().as_bytes()))?;
         }
         Ok(Exit::Clean)
@@ -185,8 +199,7 @@ impl Baselines {
         settings: &Settings,
         around: &Around,
     ) -> Result<bool, Failure> {
-        let looked_at = report.sources.iter().filter(|source| source.role == Role::Focus);
-        let looked_at = LazyCell::new(|| looked_at.map(Source::location).collect::<BTreeSet<&str>>());
+        let looked_at = LazyCell::new(|| looked_at(report));
         let mut is_stale = false;
         for (known, outcome) in self.all.iter().zip(outcomes) {
             let objects = around.seen_from(&known.folder);
@@ -233,8 +246,8 @@ impl Known {
     }
 
     fn update(&self, outcome: &Sorted, stale: impl Fn(&Entry) -> bool) -> Result<(), Failure> {
-        let updated = self.baseline.updated(outcome, stale);
-        let dropped = self.baseline.len() - updated.len();
+        let updated = self.baseline.updated(outcome, &stale);
+        let dropped = self.baseline.unmet(outcome).filter(|entry| stale(entry)).count();
         let moved = self.baseline.number_moved(outcome);
         let text = updated.to_text();
         if text != self.baseline.to_text() {
@@ -260,6 +273,11 @@ impl Known {
             terminal::warn(&failure.help("take them out with `--update-baseline`, which accepts nothing new"));
         }
     }
+}
+
+/// The locations of the files to report in.
+fn looked_at(report: &Report) -> BTreeSet<&str> {
+    report.sources.iter().filter(|source| source.role == Role::Focus).map(Source::location).collect()
 }
 
 /// Reads the findings of the baseline.

@@ -144,7 +144,7 @@ impl Before<'_> {
         if self.whole {
             let locations: Vec<String> = then.iter().map(|file| file.source().location().to_owned()).collect();
             let is_named = options.config.is_some();
-            let idle = exemptions::judge(&checked.silenced, sources, &settings, &locations, is_named);
+            let idle = exemptions::judge(&checked.silenced, sources, &settings, &locations, &[], is_named);
             known.extend(Baseline::beside(&idle, &Sources::from(settings.sources()), &difference.root));
         }
         Ok(Known { findings: known, roots })

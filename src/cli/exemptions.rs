@@ -12,6 +12,7 @@ use crate::names;
 use crate::report::{Diagnostic, Report};
 use crate::rules::RULES;
 use crate::source::{Source, SourceId, Sources, Span, to_u32, way};
+use crate::suppress::all_ran;
 
 /// The rule that says so, as it does of comments.
 const RULE: &str = "unused-ignore";
@@ -24,12 +25,13 @@ pub(super) fn can_be_judged(options: &Check, found: &Found, is_hook: bool) -> bo
 }
 
 /// A finding for each exemption of the project that kept nothing quiet, and for each glob that chooses none of the files
-/// that were found. Their places are in the texts of the settings.
+/// that were found. Their places are in the texts of the settings. An exemption may be for one of the `unjudged` files.
 pub(super) fn judge(
     silenced: &[Diagnostic],
     sources: &Sources<'_>,
     settings: &Settings,
     locations: &[String],
+    unjudged: &[&str],
     is_named: bool,
 ) -> Vec<Diagnostic> {
     let Some(root) = std::env::current_dir().and_then(std::fs::canonicalize).ok().as_deref().and_then(project_of)
@@ -41,8 +43,8 @@ pub(super) fn judge(
     let mut unused: Vec<(Config, Finding)> = Vec::new();
     // What was named by hand may be for several projects, and exempt nothing in this one.
     for (exemption, config) in settings.exemptions().into_iter().filter(|_| !is_named) {
-        let ran = |name: &String| RULES.iter().any(|rule| rule.is_called(name) && config.selects(rule));
-        let known = !config.audit && exemption.rules.iter().all(ran);
+        let known =
+            !config.audit && all_ran(&exemption.rules, &config) && !unjudged.iter().any(|it| exemption.reaches(it));
         let expired = matches!((exemption.expires, config.today), (Some(last), Some(today)) if today > last);
         if !known || expired || !is_here(exemption.place) || is_used(silenced, sources, &exemption) {
             continue;

@@ -39,10 +39,15 @@ impl Exemption {
         let expired = matches!((self.expires, today), (Some(last), Some(today)) if today > last);
         !expired
             && self.rules.iter().any(|name| diagnostic.rule.is_called(name))
-            && self.path.as_ref().is_none_or(|glob| glob.covers(location, &self.folder))
+            && self.reaches(location)
             && field(&self.kind, object.map(|object| object.kind.as_str()))
             && field(&self.namespace, object.map(|object| object.namespace.as_str()))
             && field(&self.name, object.map(|object| object.name.as_str()))
-            && field(&self.container, diagnostic.container.as_deref())
+            && field(&self.container, diagnostic.container.as_deref().or(diagnostic.within.as_deref()))
+    }
+
+    /// Whether it holds in a file.
+    pub(crate) fn reaches(&self, location: &str) -> bool {
+        self.path.as_ref().is_none_or(|glob| glob.covers(location, &self.folder))
     }
 }

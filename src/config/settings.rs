@@ -151,6 +151,12 @@ impl Settings {
         self.files_of(scope).rev().find_map(|file| file.baseline.as_ref())
     }
 
+    /// The configuration that holds for a file, without those that it extends.
+    #[cfg(feature = "cli")]
+    pub(crate) fn file_for(&self, location: &str) -> Option<&Source> {
+        self.sources.get(*self.scope_of(location)?.1.files.last()?)
+    }
+
     /// Every baseline that a configuration names.
     pub fn baselines(&self) -> impl Iterator<Item = &Path> {
         self.scopes.iter().filter_map(|scope| self.files_of(scope).rev().find_map(|file| file.baseline.as_ref()))

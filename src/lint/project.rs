@@ -299,7 +299,7 @@ impl<'f> Project<'f> {
             scripted::settle(&mut diagnostics, repositories, &self.files);
         }
         let (silenced, unused) = silence::silenced(&mut diagnostics, &ignores, &self.sources, &groups);
-        let unused: Vec<_> = unused.into_iter().filter(|one| reported.knows_all_of(one.place.source)).collect();
+        let unused = silence::surely_unused(unused, self, &reported);
         let mut findings = Vec::new();
         for (config, group) in groups.iter().filter(|(config, _)| !config.audit) {
             let here = unused.iter().filter(|ignore| group.contains(&ignore.place.source));

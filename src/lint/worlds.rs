@@ -154,6 +154,15 @@ impl Worlds {
         self.all.iter().any(|world| world.rendering.inputs.contains(&id))
     }
 
+    /// The locations of those of some files of which not all findings are known: they are broken, templates that were not
+    /// rendered, or parts of a build that is refused.
+    pub(crate) fn unjudged<'f>(&self, files: impl Iterator<Item = &'f File>) -> Vec<&'f str> {
+        let refused = self.all.iter().filter(|world| world.is_refused);
+        let refused: BTreeSet<&SourceId> = refused.flat_map(|world| &world.rendering.inputs).collect();
+        let is_open = |file: &&File| file.is_unclear() && self.fate(file.id).is_none() || refused.contains(&file.id);
+        files.filter(is_open).map(|file| file.source.location()).collect()
+    }
+
     /// What becomes of a file; `None` when it is judged as it is written.
     pub(super) fn fate(&self, id: SourceId) -> Option<Fate> {
         self.fates.get(&id).copied()

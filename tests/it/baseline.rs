@@ -197,3 +197,26 @@ fn a_baseline_of_version_1_matches_as_it_did_and_can_be_updated() {
     assert!(updated.contains("\"version\": 2") && !updated.contains("fingerprint"), "{updated}");
     assert_eq!(run(&folder, &check), (0, String::new(), String::new()));
 }
+
+#[test]
+fn what_is_missing_is_known_by_its_name_wherever_the_folder_is() {
+    let folder = project(&[("eu/kustomization.yaml", "resources: [old.yaml]\n")]);
+    run(&folder, &["--baseline", "known.json", "--write-baseline"]);
+    fs::rename(folder.path().join("eu"), folder.path().join("europe")).unwrap();
+    let moved = run(&folder, &[&CHECK[..], &["--fail-on-stale"]].concat());
+    assert_eq!(moved.0, 0, "{moved:?}");
+    fs::write(folder.path().join("europe/kustomization.yaml"), "resources: [new.yaml, old.yaml]\n").unwrap();
+    let (code, out, _) = run(&folder, &CHECK);
+    assert!(code == 1 && out.contains("`new.yaml`") && !out.contains("`old.yaml`"), "{out}");
+}
+
+#[test]
+fn writing_for_one_file_keeps_the_entries_of_the_others() {
+    let folder = accepted("web/all.yaml");
+    fs::write(folder.path().join("till.yaml"), DEPLOYMENT.replace("replicas", "replikas")).unwrap();
+    for _ in 0..2 {
+        run(&folder, &["--baseline", "known.json", "--write-baseline", "till.yaml"]);
+        let outcome = run(&folder, &[&CHECK[..], &["--fail-on-stale", "--fail-on", "info"]].concat());
+        assert_eq!(outcome.0, 0, "{outcome:?}");
+    }
+}

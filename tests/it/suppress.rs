@@ -6,6 +6,7 @@ use lameduck::source::SourceId;
 use lameduck::suppress::{Obstacle, comment_edit, comment_edits};
 use lameduck::{Config, Report};
 
+use crate::cli::{DEPLOYMENT, SERVICE, project, run};
 use crate::fixtures::cases;
 use crate::support::{all_rules, files_below, lint, names, root, text};
 
@@ -148,4 +149,38 @@ spec:
     let edit = edit("pod.yaml", quoted, "grace-period-not-positive", "").unwrap();
     let expected = quoted.replace("spec:", "# lameduck: ignore[grace-period-not-positive]\nspec:");
     assert_eq!(applied(quoted, &[edit]), expected);
+}
+
+#[test]
+fn what_may_still_be_needed_is_not_called_unused() {
+    let pod = format!("# lameduck: ignore[shutdown] why\n{}", POD.replace(": 0", ": 30"));
+    let exemption = "exemptions: [{rules: [missing-pdb], reason: why}]\n";
+    let unused = |other: &str, options: &[&str]| {
+        let folder = project(&[("pod.yaml", &pod), ("lameduck.yaml", exemption), ("other.yaml", other)]);
+        run(&folder, &[options, &["--output-format", "concise"]].concat()).1.matches("keeps nothing quiet").count()
+    };
+    assert_eq!(unused("", &[]), 2);
+    assert_eq!(unused("", &["--ignore", "missing-prestop-delay"]), 1);
+    assert_eq!(unused("apiVersion: v1\nkind: Service\nmetadata: [\n", &[]), 0);
+    assert_eq!(unused("{{- if .Values.on }}\napiVersion: v1\nkind: Service\n{{- end }}\n", &[]), 0);
+}
+
+#[test]
+fn an_exemption_is_offered_for_the_configuration_that_holds() {
+    let folder = project(&[
+        ("shop/lameduck.yaml", "fail-on: info\n"),
+        ("shop/web.yaml", DEPLOYMENT),
+        ("shop/svc.yaml", SERVICE),
+    ]);
+    let (code, out, _) = run(&folder, &["--add-ignore", "--fail-on", "info", "shop/svc.yaml"]);
+    let said = ["this file was not named", "write to shop/lameduck.yaml:", "path: \"web.yaml\""];
+    assert!(code == 1 && said.iter().all(|words| out.contains(words)), "{out}");
+}
+
+#[test]
+fn an_exemption_for_a_container_holds_for_its_fields() {
+    let exemption = "exemptions: [{rules: [misspelled-field], container: indexer, reason: why}]\n";
+    let folder = project(&[("pod.yaml", &POD.replace(":1}", ":1, prots: [80]}")), ("lameduck.yaml", exemption)]);
+    assert_eq!(run(&folder, &["--select", "misspelled-field"]).0, 0);
+    assert_eq!(run(&folder, &["--select", "misspelled-field", "--no-ignore"]).0, 1);
 }

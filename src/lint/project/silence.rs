@@ -1,10 +1,13 @@
 //! Which findings are kept quiet, and by what.
 
-use std::collections::BTreeMap;
+use std::cell::LazyCell;
+use std::collections::{BTreeMap, BTreeSet};
 
-use super::{Found, Group};
+use super::{Found, Group, Project, Reported};
 use crate::config::Config;
 use crate::finding::Subject;
+use crate::lint::File;
+use crate::lint::worlds::paths::folder_of;
 use crate::report::Diagnostic;
 use crate::rule::ALL;
 use crate::source::{Source, SourceId, Sources};
@@ -69,6 +72,25 @@ pub(in crate::lint) fn silenced<'i>(
     });
     let unused = ignores.iter().zip(used).filter(|(_, used)| !used).map(|(ignore, _)| *ignore).collect();
     (quiet, unused)
+}
+
+/// Those of which that is certain. A finding may be missing only because a file beside it cannot be read or built just now,
+/// and a fix would take the comment away with its reason.
+pub(super) fn surely_unused<'i>(
+    mut unused: Vec<&'i Ignore>,
+    project: &Project<'_>,
+    reported: &Reported,
+) -> Vec<&'i Ignore> {
+    let open = LazyCell::new(|| {
+        let files = project.worlds.map(|worlds| worlds.unjudged(project.files())).unwrap_or_default();
+        files.into_iter().map(folder_of).collect::<BTreeSet<&str>>()
+    });
+    unused.retain(|ignore| {
+        let is_open = |file: &File| open.contains(folder_of(file.source.location()));
+        reported.knows_all_of(ignore.place.source)
+            && (ignore.instead.is_some() || !project.file(ignore.place.source).is_some_and(is_open))
+    });
+    unused
 }
 
 /// Gives findings the severities that the configuration has for their rules.
