@@ -10,6 +10,7 @@
 - {name: azurite, source: "https://github.com/Azure/Azurite"}
 - {name: cassandra, source: "https://github.com/docker-library/docs/blob/005e14928067297469820349a57c116266e174d5/cassandra/content.md"}
 - {name: chroma, source: "https://github.com/amikos-tech/chromadb-chart/issues/70"}
+- {name: configurable-http-proxy, source: "https://github.com/jupyterhub/jupyterhub/issues/1932"}
 - {name: consul, source: "https://github.com/docker-library/docs/blob/0ae36885f70c6b2c9cec9447aea87c58ac376e3c/consul/content.md"}
 - {name: couchdb, source: "https://github.com/docker-library/docs/blob/111a030b1ec3864ddbb833550b90fb695ec1b6d6/couchdb/content.md"}
 - {name: debezium/server, source: "https://debezium.io/documentation/reference/stable/operations/debezium-server.html"}
@@ -30,6 +31,8 @@
 - {name: headscale, source: "https://github.com/juanfont/headscale/issues/100"}
 - {name: hedgedoc, source: "https://github.com/hedgedoc/hedgedoc/issues/5524"}
 - {name: jaeger, source: "https://github.com/jaegertracing/jaeger/blob/main/cmd/jaeger/internal/all-in-one.yaml"}
+- {name: jupyterhub, source: "https://github.com/jupyterhub/jupyterhub/issues/1932"}
+- {name: jupyterhub/k8s-hub, source: "https://github.com/jupyterhub/jupyterhub/issues/1932"}
 - {name: keycloak, source: "https://www.keycloak.org/server/caching"}
 - {name: localstack, source: "https://docs.localstack.cloud/aws/developer-tools/snapshots/persistence/"}
 - {name: loki, source: "https://grafana.com/docs/loki/latest/get-started/deployment-modes/"}

@@ -109,7 +109,7 @@
   hook: ldm
   source: https://github.com/nats-io/nats-server/blob/v2.11.0/server/signal.go
 - name: CoreDNS
-  runs: [coredns]
+  runs: [coredns, mirrored-coredns-coredns]
   time: {keys: [lameduck]}
   files: [Corefile]
   folders: [.]

@@ -279,7 +279,7 @@ pub struct Coverage {
 /// An order to a controller to render something in the cluster.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Release {
-    /// `HelmRelease`, `HelmChart`, `Application`.
+    /// `HelmRelease`, `HelmChart`, `Application`, `ApplicationSet`.
     pub kind: String,
     /// The file that it is in.
     pub path: String,

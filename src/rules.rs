@@ -1093,7 +1093,7 @@ pub static RULES: &[Rule] = &[
         enabled: true,
         fix: Some(Applicability::Safe),
         since: "0.1.0",
-        replaces: &["missing-pdb"],
+        replaces: &["missing-pdb", "pdb-ineffective"],
         page: include_str!("../rules/quorum-pdb-too-loose.md"),
         check: quorum_pdb_too_loose::check,
     },

@@ -15,6 +15,9 @@ pub(crate) use near_miss::Stray;
 /// What is said of a label of pods for which their selector has another value.
 pub(crate) const OF_THE_PODS: &str = "what the pods have";
 
+/// What takes pods out of a selector, unless a kustomization overwrites it.
+pub(crate) const OWN_VALUE: &str = "a value of their own";
+
 /// How a StatefulSet is created anew: under another name it would get other claims, which are empty.
 pub(crate) const IN_PLACE: &str = ", under the same name, after `kubectl delete --cascade=orphan`";
 

@@ -213,7 +213,7 @@ fn nearest(manifest: &Path, top: &Path, of_folder: impl Fn(&Path) -> Option<Path
 
 /// The name of a document at the top of a repository that opens by saying that its cluster has a single node.
 pub(super) fn one_node_in(top: &Path) -> Option<String> {
-    const OPENING: usize = 6;
+    const OPENING: usize = 8;
     const CLUSTERS: &[&str] = &["k0s", "k3s", "kubernetes", "microk8s", "rke2", "talos"];
     /// What speaks of other clusters, or of other times.
     const BESIDES: &[&str] =
@@ -223,7 +223,7 @@ pub(super) fn one_node_in(top: &Path) -> Option<String> {
         text.lines().take(OPENING).any(|line| {
             let line = format!("{name} {line}").to_ascii_lowercase();
             let words: Vec<&str> = line.split(|it: char| !it.is_alphanumeric()).filter(|it| !it.is_empty()).collect();
-            let is_said = |three: &[&str]| matches!(three, ["single", "node", it] | [it, "single", "node"] if CLUSTERS.contains(it));
+            let is_said = |three: &[&str]| matches!(three, ["single", "node", it] | [it, "single", "node"] | ["single", it, "node" | "server"] if CLUSTERS.contains(it));
             words.windows(3).any(is_said) && !words.iter().any(|word| BESIDES.contains(word))
         })
     };

@@ -81,7 +81,10 @@ pub(super) fn is_default(mapping: &Mapping, name: &str, value: Node<'_>) -> bool
         (Some(True), Value::Bool(given)) => given,
         (None, Value::Int(0)) => ZERO.contains(&name),
         (None, Value::Bool(false) | Value::Str("")) => !SPEAKING.contains(&name),
-        (None, Value::Mapping) => value.entries().len() == 0 && EMPTY.contains(&name),
+        (None, Value::Mapping) => {
+            value.entries().len() == 0
+                && (EMPTY.contains(&name) || name == "selector" && std::ptr::eq(mapping, &raw const SERVICE))
+        }
         (None, Value::Sequence) => value.items().len() == 0 && !SPEAKING.contains(&name),
         _ => false,
     }

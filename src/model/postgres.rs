@@ -7,6 +7,8 @@ use super::Field;
 pub struct Postgres {
     /// `instances`: the primary and its standbys.
     pub instances: Field<i64>,
+    /// `storage.storageClass`
+    pub storage_class: Field<String>,
     /// Whether the operator certainly keeps a primary without a standby from being evicted.
     pub guards_primary: bool,
 }

@@ -33,8 +33,10 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
     }
 }
 
-/// Pods that somebody starts to look around.
+/// Pods that somebody starts to look around, or for a while.
 fn is_a_tool(pod: WorkloadRef<'_>) -> bool {
     let name = pod.object.name();
-    ["-test", "-debug", "-debugger"].iter().any(|ending| name.ends_with(ending)) || ["test", "debug"].contains(&name)
+    ["-test", "-debug", "-debugger"].iter().any(|ending| name.ends_with(ending))
+        || ["test", "debug"].contains(&name)
+        || pod.template.as_ref().is_some_and(|it| !it.spec.active_deadline.is_absent())
 }

@@ -200,6 +200,11 @@ fn finding(cluster: &Cluster, workload: WorkloadRef<'_>, rejection: &Rejection<'
                 })
                 .help(format!("write `{due}`"))
         }
+        Rejection::Deadline(place) => {
+            Finding::at(*place, format!("{refused}: its pods may not have `activeDeadlineSeconds`"))
+                .label("only for jobs and single pods")
+                .help("remove it")
+        }
         Rejection::NoRestartPolicy(place) => {
             Finding::at(*place, format!("{refused}: its pods have no `restartPolicy`, and the default is not for jobs"))
                 .label("no `restartPolicy`")

@@ -14,6 +14,13 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
             Some(_) => format!("`exec node server.js` in place of `{}`", process.short_command()),
             None => format!("`{field}: [node, server.js]`"),
         };
+        let exec = if process.entry.shell.is_some() { ", and with `exec` in front" } else { "" };
+        let how = match manager {
+            "npx" | "pnpx" => {
+                format!("as `node_modules/.bin/NAME` in place of `{manager} NAME`, once the image has it there{exec}")
+            }
+            _ => format!("by the command behind the script's name in `package.json`, such as {example}"),
+        };
         let may_pass = cluster.may_pass_signal_on(container, manager);
         let unless = match manager {
             "yarn" => "; Yarn 4 passes the signal on, but not through a `yarnPath`",
@@ -32,7 +39,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
             Some(Starter { path, line, .. }) => format!("`{path}:{line}` starts `{manager}`"),
             None => format!("{manager} gets SIGTERM, the program does not"),
         })
-        .help(format!("start the program itself, by the command behind the script's name in `package.json`, such as {example}{unless}"))
+        .help(format!("start the program itself, {how}{unless}"))
         .about(container.subject());
         out.push(if may_pass || container.only_has_metrics() { finding.severity(Severity::Info) } else { finding });
     }

@@ -2,6 +2,7 @@ use crate::cluster::{Cluster, Strangeness};
 use crate::finding::{Finding, Severity};
 use crate::model::{PortRef, Selector};
 use crate::repair::Repair;
+use crate::words::OWN_VALUE;
 
 pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
     for service in cluster.services() {
@@ -47,7 +48,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
                 finding.help(format!("{add}, which only the right pods have")).repair(repair)
             }
             None if stranger.workload.is_job() => finding.help(format!(
-                "give the pods of {other} a value of their own in a label that the Service selects, such as {}; a NetworkPolicy may have to admit it{}",
+                "give the pods of {other} {OWN_VALUE} in a label that the Service selects, such as {}; a NetworkPolicy may have to admit it{}",
                 own_label(selector, stranger.workload.object.name()),
                 if cluster.is_unchangeable(stranger.workload.subject()) { ", and a Job that exists cannot be changed" } else { "" }
             )),

@@ -58,10 +58,14 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         let is_mild = serves_on || blocked == Blocked::BetweenRuns;
         let finding = if is_mild { finding.severity(Severity::Info) } else { finding };
         let (finding, advice) = match process.starter {
-            Some(Starter { path, line, .. }) => (
-                finding.label(format!("`{path}:{line}` starts `{program}`")),
-                format!("{advice} in `{path}`, line {line}"),
-            ),
+            Some(Starter { path, line, called_as, .. }) => {
+                let outer =
+                    called_as.as_ref().map(|it| format!(", and `exec` where a shell calls `{it}`")).unwrap_or_default();
+                (
+                    finding.label(format!("`{path}:{line}` starts `{program}`")),
+                    format!("{advice} in `{path}`, line {line}{outer}"),
+                )
+            }
             None => (finding, advice),
         };
         let advice =

@@ -1,6 +1,6 @@
 use crate::cluster::{Cluster, WorkloadRef};
 use crate::finding::{Finding, Severity};
-use crate::model::{Amount, DROPPED, Misplaced, Spanned};
+use crate::model::{Amount, DROPPED, Misplaced, Spanned, WorkloadKind};
 use crate::repair::Repair;
 use crate::words::count;
 
@@ -28,6 +28,8 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
                 .label("has no effect")
                 .help(if setting.taken {
                     format!("remove `{name}`; `{}` is set as well", setting.belongs)
+                } else if setting.refused.is_empty() && setting.is_drastic && needs_turns(cluster, workload) {
+                    format!("move it to `{}`: its old pod may have to stop before a new one starts", setting.belongs)
                 } else if setting.refused.is_empty() && may_harm(cluster, workload, setting) {
                     format!(
                         "remove it; or move it to `{}`, where it may bring a gap or let an update wait",
@@ -62,6 +64,13 @@ fn repair(cluster: &Cluster, workload: WorkloadRef<'_>, setting: &Misplaced) -> 
     }
     let repair = Repair::safe(format!("move it to `{}`", setting.belongs));
     (!may_harm(cluster, workload, setting)).then(|| repair.relocate(spec, &from, spec, &to))
+}
+
+/// Whether something speaks against a second pod beside the only one.
+fn needs_turns(cluster: &Cluster, workload: WorkloadRef<'_>) -> bool {
+    workload.kind == WorkloadKind::Deployment
+        && cluster.replicas_of(workload).lowest == Some(1)
+        && cluster.has_reason_for_turns(workload)
 }
 
 /// Whether it would begin to stop all pods at once, or to wait for room or for somebody to delete them.

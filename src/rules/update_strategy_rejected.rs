@@ -16,9 +16,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         };
         let finding = match refusal {
             StrategyRefusal::Kind(written, [rolling, other], meant) => {
-                let is_alone = other == "Recreate"
-                    && cluster.replicas_of(workload).lowest == Some(1)
-                    && cluster.may_run_twice(workload).obstacle().is_some_and(|it| it.harms());
+                let is_alone = other == "Recreate" && cluster.has_to_be_alone(workload);
                 let meant = if is_alone && workload.strategy.rolling.is_none() { other } else { meant };
                 Finding::at(written.place(), format!("{refused}: a {kind} has no strategy `{}`", written.value))
                     .label(format!("`{rolling}` or `{other}`"))
@@ -74,15 +72,14 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
             .severity(Severity::Warning),
             StrategyRefusal::BothZero(rolling) => {
                 let why = if workload.is_per_node() && rolling.max_surge.is_absent() { ", the default," } else { "" };
-                let number = cluster.number_to_raise(workload);
-                let help = format!("set `{number}: 1`");
+                let (help, repair) = cluster.get_rolling(workload);
                 Finding::at(
                     rolling.max_unavailable.place().unwrap_or(rolling.block.key),
                     format!("{refused}: `maxSurge`{why} and `maxUnavailable` may not both be 0"),
                 )
                 .label("neither more pods nor fewer")
-                .help(help.as_str())
-                .repair(workload.set_rolling(Repair::risky(help), &[(number, 1)]))
+                .help(help)
+                .repair(repair)
             }
             StrategyRefusal::BothSet(rolling) => {
                 let default = if rolling.max_unavailable.is_absent() { " is 1 by default and" } else { "" };

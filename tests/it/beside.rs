@@ -59,6 +59,9 @@ fn a_script_of_the_repository_keeps_the_stop_signal() {
         told(&[("docker/web.sh", LAST)], own),
         ["shell-wrapper-blocks-sigterm: write `exec` in front of `bin/tide --port 8080` in `docker/web.sh`, line 4"]
     );
+    let called =
+        told(&[("docker/web.sh", LAST)], &own.replace("./docker/web.sh", "sh, -c, '. /env && ./docker/web.sh'"));
+    assert!(called[0].ends_with("line 4, and `exec` where a shell calls `./docker/web.sh`"), "{called:?}");
     let jobs = "#!/bin/bash\nbin/ebb &\nbin/flood &\nwait -n\n";
     let told_jobs = told(&[("docker/web.sh", jobs)], own);
     assert!(told_jobs.len() == 1 && told_jobs[0].contains("let a `trap` pass SIGTERM on"), "{told_jobs:?}");
@@ -919,6 +922,7 @@ fn nobody_misses_a_budget_in_a_cluster_of_one_node() {
     let order = "apiVersion: kustomize.toolkit.fluxcd.io/v1\nkind: Kustomization\nmetadata: {name: all}\nspec: {path: ./apps}\n";
     for (order, opening, severity) in [
         (order, "# Tide\n\nA single-node [k3s](https://k3s.io) cluster.\n", "info"),
+        (order, "All runs on a single K3s server.\n", "info"),
         (order, "Staging is a single-node k3s cluster.\n", "warning"),
         (order, "A single-node Redis on Kubernetes.\n", "warning"),
         ("", "Try it on a single-node k3s cluster.\n", "warning"),

@@ -92,3 +92,15 @@ fn a_script_that_prints_a_manifest_is_no_broken_one() {
     let code = |first: &str| run(&project(&[("try.sh.tpl", &format!("{first}\n{body}"))]), &["try.sh.tpl"]).0;
     assert_eq!((code("#!/bin/bash"), code("# A Service.")), (0, 1));
 }
+
+#[test]
+fn a_set_of_applications_for_a_chart_from_elsewhere_is_not_analysed() {
+    for (source, is_told) in [("chart: till", true), ("path: '{{path}}'", false)] {
+        let set = format!(
+            "apiVersion: argoproj.io/v1alpha1\nkind: ApplicationSet\nmetadata: {{name: tills}}\n\
+             spec:\n  template:\n    spec:\n      source:\n        {source}\n"
+        );
+        let (_, out, _) = run(&project(&[("set.yaml", &set)]), &[]);
+        assert_eq!(out.contains("1 ApplicationSet, which a controller renders"), is_told, "{out}");
+    }
+}

@@ -123,12 +123,12 @@ fn delay_of_variable(name: &str) -> Option<&'static OwnDelay> {
     OWN_DELAYS.iter().find(|row| row.variable.as_deref().is_some_and(|known| name.contains(known)))
 }
 
-/// Whether a file of settings lets Traefik, Caddy or HAProxy go on accepting requests after the stop signal.
+/// Whether a file of settings lets Traefik, Caddy, CoreDNS or HAProxy go on accepting requests after the stop signal.
 fn sets_delay(path: &str, text: &str, least: Duration) -> bool {
     let (keys, unit): (&[&str], _) = if path.ends_with("haproxy.cfg") {
         (&["grace "], "ms")
     } else {
-        (&["requestAcceptGraceTimeout", "shutdown_delay"], "s")
+        (&["requestAcceptGraceTimeout", "shutdown_delay", "lameduck "], "s")
     };
     let mut times = text.lines().filter_map(|line| keys.iter().find_map(|key| line.trim_start().strip_prefix(key)));
     times.any(|time| lasts(time.split('#').next().unwrap_or(time), unit, least))

@@ -116,7 +116,9 @@ fn waits_in_the_end(words: &[&str]) -> bool {
         [] => return false,
     };
     let last = last.strip_prefix("exec ").unwrap_or(last);
-    let for_good = ["sleep infinity", "sleep inf", "tail -f /dev/null", "/pause", "pause"].contains(&last);
+    let days = last.strip_prefix("sleep ").and_then(|time| time.strip_suffix('d')?.parse::<u32>().ok());
+    let for_good =
+        days > Some(30) || ["sleep infinity", "sleep inf", "tail -f /dev/null", "/pause", "pause"].contains(&last);
     let stays = |command: &&str| command.split_whitespace().any(|word| STARTERS.contains(&word) || word.ends_with('&'));
     let only_talks = || work.iter().all(|command| command.starts_with("echo "));
     let waits = for_good || last.starts_with("sleep ") && only_talks();

@@ -57,6 +57,8 @@ pub struct Starter {
     pub in_background: bool,
     /// Whether it has nothing to do behind the program, or beside it.
     pub is_last: bool,
+    /// How another shell calls it that may stay in front of it.
+    pub called_as: Option<String>,
 }
 
 impl Starter {
@@ -71,7 +73,7 @@ impl Starter {
         let (line, rest) = found.unwrap_or((begins, "&"));
         let in_background = rest.ends_with('&');
         let is_last = !rest.contains(['&', '|', ';']) && lines.last().is_some_and(|(last, _)| *last == line);
-        Self { path: path.to_owned(), line, in_background, is_last }
+        Self { path: path.to_owned(), line, in_background, is_last, called_as: None }
     }
 }
 
@@ -228,8 +230,11 @@ impl Cluster<'_> {
         }
         if depth < DEEPEST && entry.shell.is_some() && matches!(entry.pid1, Pid1::Exec | Pid1::DependsOnShell) {
             let inner: Vec<&str> = entry.command.iter().map(String::as_str).collect();
-            let inner = self.start_of(container, &inner, depth + 1);
-            if inner.starter.is_some() && inner.entry.pid1 == Pid1::Shell {
+            let mut inner = self.start_of(container, &inner, depth + 1);
+            if let Some(starter) = inner.starter.as_mut().filter(|_| inner.entry.pid1 == Pid1::Shell) {
+                if entry.pid1 == Pid1::DependsOnShell {
+                    starter.called_as = entry.command.first().cloned();
+                }
                 return inner;
             }
         }

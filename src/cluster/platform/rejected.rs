@@ -44,6 +44,8 @@ pub enum Rejection<'c> {
     RestartPolicy(&'c Spanned<String>, &'static str),
     /// A job does not say at this place what becomes of its pod when it fails.
     NoRestartPolicy(Span),
+    /// Pods that are always made again have an `activeDeadlineSeconds` at this place.
+    Deadline(Span),
 }
 
 impl Cluster<'_> {
@@ -74,7 +76,8 @@ impl Cluster<'_> {
         let volumes = template.spec.volumes.iter();
         let volumes = volumes.filter_map(|volume| Some(Rejection::Volume(volume, volume.rivals.as_deref()?)));
         let found = name.into_iter().chain(selector).chain(pods).chain(volumes).chain(reference_rejections(workload));
-        let found = found.chain(restart_rejection(workload));
+        let deadline = template.spec.active_deadline.set().filter(|_| selects_pods(workload.kind));
+        let found = found.chain(restart_rejection(workload)).chain(deadline.map(|it| Rejection::Deadline(it.place())));
         let mut found: Vec<Rejection<'_>> = found.collect();
         if !self.may_be_completed(workload) {
             found.extend(lacks(workload));

@@ -1,6 +1,6 @@
 //! Whom a Service and its ports are for, by what they say of themselves: clients, insiders or peers.
 
-use crate::cluster::Of;
+use crate::cluster::{Cluster, Of};
 use crate::model::{PortRef, Selector, Service, ServicePort, Spanned};
 use crate::source::Span;
 
@@ -35,6 +35,23 @@ impl ServicePort {
         // The ports of Prometheus itself and of node_exporter; unnamed, they are rarely for clients.
         self.name.known().map_or_else(|| matches!(self.port.known(), Some(9090 | 9100)), of_insiders)
             || matches!(self.target.known(), Some(PortRef::Name(name)) if of_insiders(name))
+    }
+}
+
+impl Cluster<'_> {
+    /// The ports of a Service that clients ask. The only one behind a route may be called after its application, which is
+    /// about monitoring itself.
+    pub(in crate::cluster) fn client_ports<'c>(
+        &self,
+        service: Of<'c, Service>,
+    ) -> impl Iterator<Item = &'c ServicePort> + use<'c> {
+        const APPLICATIONS: &[&str] = &["monitoring", "prometheus", "telemetry"];
+        let routed = service.body.ports.first().filter(|port| {
+            service.ports.len() == 1
+                && port.name.known().is_some_and(|name| APPLICATIONS.contains(&name.trim_start_matches("http-")))
+                && self.routes_of(service).next().is_some()
+        });
+        service.body.traffic_ports().chain(routed)
     }
 }
 

@@ -60,7 +60,7 @@ impl Cluster<'_> {
                 && self.containers(workload).any(|container| probes(container, &target));
             is_probed || self.containers(workload).any(|container| counts_on(container, &target))
         };
-        self.is_inside(service) && service.body.traffic_ports().all(only_tells)
+        self.is_inside(service) && self.client_ports(service).all(only_tells)
     }
 
     /// Whether only clients within the cluster reach a Service, as far as the manifests tell.
@@ -105,7 +105,7 @@ impl Cluster<'_> {
         let several = self.workloads().filter(|workload| self.containers(*workload).nth(1).is_some());
         several.flat_map(|workload| self.containers(workload)).filter_map(|container| {
             let leads = |service: Of<'_, Service>| {
-                service.traffic_ports().any(|port| {
+                self.client_ports(service).any(|port| {
                     self.undeclared_targets(port, container.workload).any(|other| other.index == container.index)
                 })
             };
@@ -200,7 +200,7 @@ impl Cluster<'_> {
     pub fn serves_only_webhooks(&self, workload: WorkloadRef<'_>) -> bool {
         let is_webhook = |service: Of<'_, Service>| {
             let named = |port: &ServicePort| port.name.known().is_some_and(|name| name.contains("webhook"));
-            service.object.name().contains("webhook") || service.traffic_ports().all(named)
+            service.object.name().contains("webhook") || self.client_ports(service).all(named)
         };
         let mut services = self.services_of(workload).filter(|service| self.carries_traffic(*service)).peekable();
         services.peek().is_some() && services.all(is_webhook)
@@ -231,7 +231,7 @@ impl Cluster<'_> {
             && !self.is_only_scraped(service)
             && !self.is_only_redirected(service)
             && !self.leads_to_tunnel(service)
-            && service.body.traffic_ports().any(|port| !self.is_scraped(service, port))
+            && self.client_ports(service).any(|port| !self.is_scraped(service, port))
             && (!service.is_headless() || self.routes_of(service).next().is_some() || self.lists_servers(service))
     }
 
@@ -246,7 +246,7 @@ impl Cluster<'_> {
             |workload| service.is_called_headless() && self.services_of(workload).any(|other| !other.is_headless());
         let mut workloads = self.workloads_of_service(service).peekable();
         !service.serves_peers()
-            && service.body.traffic_ports().any(for_clients)
+            && self.client_ports(service).any(for_clients)
             && workloads.peek().is_some()
             && workloads.all(|workload| workload.is_replicated() && !workload.is_stateful() && !has_other(workload))
     }
@@ -262,7 +262,7 @@ impl Cluster<'_> {
 
     /// Whether a Service sends clients' traffic to a container.
     pub fn is_target(&self, container: ContainerRef<'_>, service: Of<'_, Service>) -> bool {
-        self.carries_traffic(service) && service.traffic_ports().any(|port| self.resolves_to(port, container))
+        self.carries_traffic(service) && self.client_ports(service).any(|port| self.resolves_to(port, container))
     }
 
     /// Whether a Service's port leads to a container. A number that no container declares is that of the one that is

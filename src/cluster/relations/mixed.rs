@@ -45,7 +45,7 @@ impl Cluster<'_> {
         // Of those that answer, the one that it is called after is meant.
         workloads.sort_by_key(|workload| !is_called_after(service, *workload));
         let &[first, _, ..] = workloads.as_slice() else { return None };
-        service.body.traffic_ports().find_map(|port| {
+        self.client_ports(service).find_map(|port| {
             let target = port.target_port()?;
             let has = |workload: WorkloadRef<'c>| {
                 let mut containers = self.containers(workload).chain(self.native_sidecars(workload));
@@ -124,7 +124,7 @@ impl Cluster<'_> {
     /// Whether a stranger at one port of a Service is the one who answers at another.
     pub fn answers_another_port(&self, service: Of<'_, Service>, stranger: &Stranger<'_>) -> bool {
         let has = |workload, port| self.containers(workload).any(|container| declares(container, port));
-        service.body.traffic_ports().any(|port| has(stranger.workload, port) && !has(stranger.rightful, port))
+        self.client_ports(service).any(|port| has(stranger.workload, port) && !has(stranger.rightful, port))
     }
 
     /// Whether a workload is the worker of one of some servers: it is called so, and starts another command of the same image;
@@ -170,7 +170,7 @@ impl Cluster<'_> {
     /// traffic to, while another one does.
     pub(super) fn is_strange_to(&self, workload: WorkloadRef<'_>, service: Of<'_, Service>) -> bool {
         let answers = |workload: WorkloadRef<'_>| {
-            service.body.traffic_ports().any(|port| {
+            self.client_ports(service).any(|port| {
                 let mut containers = self.containers(workload).chain(self.native_sidecars(workload));
                 let target = port.target_port();
                 containers.any(|container| {

@@ -119,7 +119,7 @@ impl Cluster<'_> {
                     let is_slip = actual.as_ref().is_some_and(|actual| {
                         is_misspelled(wanted, actual) || is_slip_for(service.object, wanted, actual)
                     }) && service.object.name() != wanted
-                        || named_by.as_ref().is_some_and(|own| is_slip_of_key(key, own));
+                        || named_by.is_some();
                     // No operator makes pods for a word that the Service's own name spells otherwise.
                     let is_sure = is_slip && actual.as_ref().is_some_and(|it| is_slip_for(service.object, wanted, it));
                     is_sure || same_name && similar || (alone || is_slip) && (same_name || similar && !made_by_operator)

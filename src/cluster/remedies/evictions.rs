@@ -47,8 +47,12 @@ impl Cluster<'_> {
         match only.and_then(|only| Some((self.more_pods(budget, only)?, only.workload))) {
             Some((more, workload)) => {
                 // What nobody calls looks for its work by itself.
-                let shares = self.exposure_of(workload).is_some() || self.elects_leader(workload);
-                let unless = if shares { "" } else { ", if two do not do the same work twice" };
+                let unless = match self.exposure_of(workload) {
+                    _ if self.elects_leader(workload) => "",
+                    None => ", if two do not do the same work twice",
+                    Some(_) if self.most_replicas(workload).is_some_and(|(most, _)| most > 1) => "",
+                    Some(_) => ", if several may run at once",
+                };
                 format!("write {amount}, or {more} for {}{unless}", workload.title())
             }
             None if numbers.expected == 1 => format!("write {amount}, which never blocks, and lets the only pod go"),

@@ -33,7 +33,7 @@ impl Cluster<'_> {
     /// How to find out whether a container answers a Service's requests, in one step.
     pub fn readiness_advice(&self, container: ContainerRef<'_>, service: Of<'_, Service>) -> String {
         let targets =
-            service.body.traffic_ports().filter_map(|port| Some((target(container.container, port)?, Some(port))));
+            self.client_ports(service).filter_map(|port| Some((target(container.container, port)?, Some(port))));
         // What the container does not declare may be the port of another one.
         let target = targets.min_by_key(|((declared, _), _)| declared.is_none());
         let work_port = || work_port(container.container).map(|(port, number)| ((Some(port), number), None));

@@ -47,8 +47,24 @@ impl Cluster<'_> {
         self.obstacles(workload).iter().any(|obstacle| obstacle.port_of_node().is_none())
     }
 
+    /// Whether a workload has one pod, and a second one would do harm.
+    pub fn has_to_be_alone(&self, workload: WorkloadRef<'_>) -> bool {
+        self.replicas_of(workload).lowest == Some(1)
+            && self.may_run_twice(workload).obstacle().is_some_and(|it| it.harms())
+    }
+
+    /// What to write for an update that may neither add a pod nor take one. Only `Recreate` waits until the old one is gone.
+    pub fn get_rolling(&self, workload: WorkloadRef<'_>) -> (String, Option<Repair>) {
+        if workload.kind == WorkloadKind::Deployment && self.has_to_be_alone(workload) {
+            return (self.advise_recreate(workload, "", SO_ALONE), None);
+        }
+        let number = self.number_to_raise(workload);
+        let help = format!("set `{number}: 1`");
+        (help.clone(), workload.set_rolling(Repair::risky(help), &[(number, 1)]))
+    }
+
     /// Which of the two numbers of a rolling update, both 0, is better 1.
-    pub fn number_to_raise(&self, workload: WorkloadRef<'_>) -> &'static str {
+    fn number_to_raise(&self, workload: WorkloadRef<'_>) -> &'static str {
         let obstacle = self.may_run_twice(workload).obstacle();
         // That the old pod should stop first is no more than one of the two numbers says.
         match obstacle.filter(|obstacle| !matches!(obstacle.need, Need::Turn)) {
@@ -94,8 +110,9 @@ impl Cluster<'_> {
         };
         let (kubectl, resource) = (kubectl(workload.object), resource(workload.object));
         let patch = r#"{"spec":{"strategy":{"type":"Recreate","rollingUpdate":null}}}"#;
+        let there = if workload.object.namespace().is_some() { "" } else { " this, in its namespace" };
         format!(
-            "{advice}; {who} can only change the type after\n  {kubectl} patch {resource} --type merge -p '{patch}'"
+            "{advice}; {who} can only change the type after{there}\n  {kubectl} patch {resource} --type merge -p '{patch}'"
         )
     }
 

@@ -6,7 +6,7 @@ use crate::compose::places::Piece;
 use crate::document::Document;
 use crate::finding::Finding;
 use crate::source::SourceId;
-use crate::words::OF_THE_PODS;
+use crate::words::{OF_THE_PODS, OWN_VALUE};
 
 /// Rules about a port that has to fit another one, the first place that they name.
 const FITTING: &[&str] = &["backend-port-unresolved", "probe-port-name-unknown", "service-target-port-unresolved"];
@@ -20,6 +20,9 @@ impl Carrier<'_> {
         if rule == "object-rejected" {
             return self.help_beside_label(finding);
         }
+        if rule == "service-mixes-workloads" {
+            return self.help_beside_common_label(finding);
+        }
         let port = finding.related.first().filter(|_| FITTING.contains(&rule))?.span;
         let help = finding.help.as_deref()?;
         let range = self.world.range(port);
@@ -31,6 +34,14 @@ impl Carrier<'_> {
             .into_iter()
             .fold(help.to_owned(), |help, delete| help.replace(delete, &format!("{delete} with `$patch: delete`")));
         Some(format!("in `{folder}`, where a patch changes the port, {help}"))
+    }
+
+    /// What to do where pods cannot get another value for a label of a Service, since a kustomization gives it to all.
+    fn help_beside_common_label(&self, finding: &Finding) -> Option<String> {
+        finding.help.as_ref().filter(|help| help.contains(OWN_VALUE))?;
+        let mut files = self.files(finding.span).filter_map(|id| self.project.file(id));
+        let path = &files.find(|file| is_kustomization(file.source.location()))?.source.path;
+        Some(format!("give the right pods a label that `{path}` does not set, and then add it to this selector alone"))
     }
 
     /// What to do about a selector whose label a kustomization has overwritten on the pods.

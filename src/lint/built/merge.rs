@@ -12,7 +12,7 @@ use crate::repair::Repair;
 use crate::report::{Built, Diagnostic, Root};
 use crate::rule::{Group, Rule};
 use crate::source::{SourceId, Span};
-use crate::words::{count, noted};
+use crate::words::{count, list, noted};
 
 impl Project<'_> {
     /// Puts findings of one rule at one place together, and says where they hold.
@@ -36,6 +36,7 @@ impl Project<'_> {
             worlds.flat_map(|world| world.rendering.templates.iter().copied()).collect();
         let mut merged: Vec<Diagnostic> = Vec::with_capacity(diagnostics.len());
         let mut in_others: BTreeMap<usize, Vec<(String, String)>> = BTreeMap::new();
+        let mut alike_at: BTreeMap<usize, BTreeSet<String>> = BTreeMap::new();
         for mut diagnostic in diagnostics.drain(..) {
             let is_here = |other: &Diagnostic| {
                 (other.finding.span, other.rule.id) == (diagnostic.finding.span, diagnostic.rule.id)
@@ -70,6 +71,9 @@ impl Project<'_> {
                 let is_new = |label: &&Label| other.finding.related.iter().all(|known| known.span != label.span);
                 let evidence = diagnostic.finding.related.first().filter(is_new).cloned();
                 other.finding.related.extend(evidence.filter(|_| others.len() <= NAMED));
+            }
+            if other.object != diagnostic.object && other.built.as_ref().is_some_and(|built| !built.is_chart) {
+                alike_at.entry(place).or_default().extend(diagnostic.object.take().map(|object| object.name));
             }
             if let (Some(built), Some(more)) = (&mut other.built, diagnostic.built) {
                 built.roots.extend(more.roots);
@@ -155,6 +159,9 @@ impl Project<'_> {
                 diagnostic.finding.message = format!("{said}{}{added}", diagnostic.finding.message);
             }
         }
+        for (place, names) in alike_at {
+            merged.get_mut(place).into_iter().for_each(|diagnostic| name_others(diagnostic, &names));
+        }
         *diagnostics = merged;
     }
 
@@ -166,6 +173,15 @@ impl Project<'_> {
             sought.entry(end(*place)).or_default().insert(*patch);
         }
         sought
+    }
+}
+
+/// Says of which other objects a finding holds, too, whose line is in a patch for all of them.
+fn name_others(diagnostic: &mut Diagnostic, names: &BTreeSet<String>) {
+    let others = names.iter().filter(|name| diagnostic.object.as_ref().is_none_or(|own| own.name != **name));
+    let named: Vec<String> = others.map(|name| format!("`{name}`")).collect();
+    if !named.is_empty() {
+        diagnostic.finding.message.push_str(&format!("; likewise {}", list(&named)));
     }
 }
 

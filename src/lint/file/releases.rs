@@ -30,7 +30,7 @@ pub(in crate::lint) fn of(files: &[File]) -> Vec<Release> {
                 continue;
             }
             let Some(name) = object.metadata.name.known() else { continue };
-            releases.push(release(file, "Application", object.namespace().unwrap_or(""), name));
+            releases.push(release(file, &object.kind.value, object.namespace().unwrap_or(""), name));
         }
     }
     releases.sort();
@@ -48,10 +48,15 @@ pub(super) fn in_document(file: &File, (api_version, kind): (&str, &str), docume
     Some(release(file, kind, namespace, classify::of_metadata(document, "name:")?))
 }
 
-/// An Argo CD Application; what Flux is told to apply by a `Kustomization` is a folder of a repository like this one.
+/// An Argo CD Application, or a set of them for charts from elsewhere. What Flux is told to apply by a `Kustomization` is a
+/// folder of a repository like this one.
 fn order(object: &Object) -> Option<(&Object, &Delivery)> {
     match &object.body {
         Body::Delivery(delivery) if object.kind.value == "Application" => Some((object, delivery)),
+        // A set has a way to sync only where its template names a folder.
+        Body::Delivery(delivery) if object.kind.value == "ApplicationSet" && delivery.sync.is_none() => {
+            Some((object, delivery))
+        }
         _ => None,
     }
 }

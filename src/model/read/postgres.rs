@@ -6,10 +6,9 @@ use crate::model::fields::CUSTOM;
 use crate::model::{Field, Metadata, Postgres};
 
 pub(super) fn postgres(object: &Fields<'_, '_>, metadata: &Metadata) -> Postgres {
+    let Some(spec) = object.fields("spec", &CUSTOM) else { return Postgres::default() };
     // Without storage it is a patch.
-    let Some(spec) = object.fields("spec", &CUSTOM).filter(|spec| spec.get("storage").is_some()) else {
-        return Postgres::default();
-    };
+    let Some(storage) = spec.fields("storage", &CUSTOM) else { return Postgres::default() };
     let is_default = |field: Field<bool>, default: bool| field.is_absent() || field.known() == Some(&default);
     let is_maintained = spec.fields("nodeMaintenanceWindow", &CUSTOM).is_some_and(|window| {
         !is_default(window.boolean("inProgress"), false) && window.boolean("reusePVC").known() != Some(&false)
@@ -17,5 +16,5 @@ pub(super) fn postgres(object: &Fields<'_, '_>, metadata: &Metadata) -> Postgres
     let hibernation = metadata.annotations.get("cnpg.io/hibernation");
     let is_awake = hibernation.is_none_or(|it| it.value.known().is_some_and(|value| value == "off"));
     let guards_primary = is_default(spec.boolean("enablePDB"), true) && !is_maintained && is_awake;
-    Postgres { instances: spec.int("instances"), guards_primary }
+    Postgres { instances: spec.int("instances"), storage_class: storage.text("storageClass"), guards_primary }
 }

@@ -191,6 +191,7 @@ pub(in crate::render) fn rendered_by(Release { kind, namespace, name, .. }: &Rel
     piped(&match (kind.as_str(), namespace.as_str()) {
         ("HelmRelease" | "HelmChart", "") => format!("helm get manifest {name}"),
         ("HelmRelease" | "HelmChart", namespace) => format!("helm get manifest --namespace {namespace} {name}"),
+        ("ApplicationSet", _) => "argocd app manifests APPLICATION".to_owned(),
         _ => format!("argocd app manifests {name}"),
     })
 }
