@@ -35,6 +35,9 @@ impl Objects {
     }
 }
 
+/// What entries have for an object that tells nothing: any folder may have such a one.
+const NAMELESS: &[&str] = &["", "Component", "Kustomization"];
+
 /// Files and objects of entries, with those in which they are now.
 pub(super) type Moved<'e> = BTreeMap<(&'e str, &'e str), (String, String)>;
 
@@ -46,7 +49,7 @@ pub(super) fn moved<'e>(entries: &'e [Entry], objects: &Objects) -> Moved<'e> {
     }
     let named = entries.iter().filter(|entry| entry.fingerprint.is_none());
     let known: BTreeSet<(&str, &str)> = named.map(|entry| (entry.file.as_str(), entry.object.as_str())).collect();
-    let lost: Vec<_> = known.iter().copied().filter(|at| !at.1.is_empty() && !objects.has(*at)).collect();
+    let lost: Vec<_> = known.iter().copied().filter(|at| !NAMELESS.contains(&at.1) && !objects.has(*at)).collect();
     if lost.is_empty() {
         return Moved::new();
     }
@@ -111,14 +114,19 @@ pub(super) fn out_of_gone_files(
     let old: BTreeSet<&str> = entries.iter().map(|entry| entry.file.as_str()).collect();
     for (number, finding) in findings.iter().enumerate().filter(|(_, it)| !old.contains(it.file.as_str())) {
         let Some(alike) = lost.get_mut(&finding.anywhere()).filter(|_| !known.contains_key(&number)) else { continue };
-        // Without an object that has a name, only the file's own name tells.
-        let fits =
-            |file: &str| finding.object.contains(' ') || file.rsplit('/').next() == finding.file.rsplit('/').next();
-        let fitting = alike.iter().enumerate().filter(|(_, (_, file))| fits(file));
+        let fitting = alike.iter().enumerate().filter(|(_, (_, file))| may_have_been_in(finding, file));
         if let Some((at, _)) = fitting.max_by_key(|(_, (_, file))| likeness(file, &finding.file)) {
             known.insert(number, alike.swap_remove(at).0);
         }
     }
+}
+
+/// Whether the file of a finding may be one that is gone: it has moved with its folder, or has a new name there. One overlay
+/// is not another, unless the same word is wrong in it.
+fn may_have_been_in(finding: &Entry, gone: &str) -> bool {
+    let ends_alike = |parts| gone.rsplit('/').zip(finding.file.rsplit('/')).take(parts).all(|(a, b)| a == b);
+    let is_beside = gone.rsplit('/').skip(1).eq(finding.file.rsplit('/').skip(1));
+    ends_alike(if finding.word.is_empty() { 2 } else { 1 }) || is_beside && !finding.object.is_empty()
 }
 
 /// How many bytes two paths share at both ends.

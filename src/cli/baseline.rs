@@ -32,7 +32,7 @@ struct Known {
     file: PathBuf,
     /// Of the file, like the location of a source, with a `/` behind it.
     folder: String,
-    /// Empty when it is to be written, and cannot be read.
+    /// Empty when it is to be written anew.
     baseline: Baseline,
 }
 
@@ -91,9 +91,13 @@ impl Baselines {
             return Err(Failure::new("there is no baseline")
                 .help("name a file with `--baseline FILE`, or with `baseline: FILE` in lameduck.yaml"));
         }
-        let baseline = |file: &Path| match read(file, bytes) {
-            Err(_) if options.write_baseline => Ok(Baseline::default()),
-            outcome => outcome,
+        let baseline = |file: &Path| {
+            if !options.write_baseline {
+                return read(file, bytes);
+            }
+            let has_others = !options.paths.is_empty() && file.metadata().is_ok_and(|it| it.is_file() && it.len() > 0);
+            let lost = |failure: Failure| terminal::warn(&failure.help("it is written anew, for these paths alone"));
+            Ok(has_others.then(|| read(file, bytes).map_err(lost).ok()).flatten().unwrap_or_default())
         };
         Self::open(files, is_named, &baseline)
     }
@@ -137,10 +141,11 @@ impl Baselines {
         self.all.is_empty()
     }
 
-    /// Writes all findings of a report to the baselines of their files. What these accept in files that were not to be
-    /// reported in stays.
-    pub(super) fn write(&self, report: &Report, settings: &Settings) -> Result<Exit, Failure> {
+    /// Writes all findings of a report to the baselines of their files. What these accept outside of the given paths
+    /// stays.
+    pub(super) fn write(&self, report: &Report, settings: &Settings, paths: &[PathBuf]) -> Result<Exit, Failure> {
         let looked_at = looked_at(report);
+        let named: Vec<PathBuf> = paths.iter().map(|path| super::paths::physical_file(path)).collect();
         let sources = Sources::from(&*report.sources);
         for known in &self.all {
             let here = report.diagnostics.iter().filter(|diagnostic| self.holds(known, diagnostic, &sources, settings));
@@ -150,7 +155,8 @@ impl Baselines {
             let outcome = known.baseline.sort_out(here, &sources, &ground, "");
             baseline.keep(known.baseline.unmet(&outcome).filter(|entry| {
                 let location = known.location(entry, &outcome);
-                !looked_at.contains(location.as_str()) && settings.includes(&location) && Path::new(&location).exists()
+                !looked_at.contains(location.as_str())
+                    && !named.iter().any(|path| Path::new(&location).starts_with(path))
             }));
             output::write(Some(&known.file), |out| out.write_all(baseline.to_text().as_bytes()))?;
         }

@@ -223,7 +223,7 @@ pub(super) fn one_node_in(top: &Path) -> Option<String> {
         text.lines().take(OPENING).any(|line| {
             let line = format!("{name} {line}").to_ascii_lowercase();
             let words: Vec<&str> = line.split(|it: char| !it.is_alphanumeric()).filter(|it| !it.is_empty()).collect();
-            let is_said = |three: &[&str]| matches!(three, ["single", "node", it] | [it, "single", "node"] | ["single", it, "node" | "server"] if CLUSTERS.contains(it));
+            let is_said = |three: &[&str]| matches!(three, ["single", "node", it] | [it, "single", "node"] | ["single", it, "node"] if CLUSTERS.contains(it));
             words.windows(3).any(is_said) && !words.iter().any(|word| BESIDES.contains(word))
         })
     };

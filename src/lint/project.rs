@@ -350,7 +350,7 @@ impl<'f> Project<'f> {
         written.chain(built.filter(|problem| ids.contains(&problem.span.source))).collect()
     }
 
-    pub(super) fn files(&self) -> impl Iterator<Item = &'f File> {
+    pub(super) fn files(&self) -> impl Iterator<Item = &'f File> + Clone {
         self.files.iter().copied().flatten()
     }
 

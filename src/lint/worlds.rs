@@ -154,12 +154,19 @@ impl Worlds {
         self.all.iter().any(|world| world.rendering.inputs.contains(&id))
     }
 
-    /// The locations of those of some files of which not all findings are known: they are broken, templates that were not
+    /// The locations of those of some files of which not all findings are known: they are broken, of a chart that was not
     /// rendered, or parts of a build that is refused.
-    pub(crate) fn unjudged<'f>(&self, files: impl Iterator<Item = &'f File>) -> Vec<&'f str> {
+    pub(crate) fn unjudged<'f>(&self, files: impl Iterator<Item = &'f File> + Clone) -> Vec<&'f str> {
         let refused = self.all.iter().filter(|world| world.is_refused);
         let refused: BTreeSet<&SourceId> = refused.flat_map(|world| &world.rendering.inputs).collect();
-        let is_open = |file: &&File| file.is_unclear() && self.fate(file.id).is_none() || refused.contains(&file.id);
+        let charts: BTreeSet<&str> =
+            files.clone().filter_map(|it| it.source.location().strip_suffix("Chart.yaml")).collect();
+        let is_of_chart =
+            |file: &File| file.source.location().rsplit_once("templates/").is_some_and(|(top, _)| charts.contains(top));
+        let is_open = |file: &&File| {
+            file.is_unclear() && self.fate(file.id).is_none() && (!file.is_template() || is_of_chart(file))
+                || refused.contains(&file.id)
+        };
         files.filter(is_open).map(|file| file.source.location()).collect()
     }
 

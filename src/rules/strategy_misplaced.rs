@@ -28,7 +28,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
                 .label("has no effect")
                 .help(if setting.taken {
                     format!("remove `{name}`; `{}` is set as well", setting.belongs)
-                } else if setting.refused.is_empty() && setting.is_drastic && needs_turns(cluster, workload) {
+                } else if setting.refused.is_empty() && is_needed(cluster, workload, setting) {
                     format!("move it to `{}`: its old pod may have to stop before a new one starts", setting.belongs)
                 } else if setting.refused.is_empty() && may_harm(cluster, workload, setting) {
                     format!(
@@ -66,9 +66,11 @@ fn repair(cluster: &Cluster, workload: WorkloadRef<'_>, setting: &Misplaced) -> 
     (!may_harm(cluster, workload, setting)).then(|| repair.relocate(spec, &from, spec, &to))
 }
 
-/// Whether something speaks against a second pod beside the only one.
-fn needs_turns(cluster: &Cluster, workload: WorkloadRef<'_>) -> bool {
-    workload.kind == WorkloadKind::Deployment
+/// Whether it asks for `Recreate`, and something speaks against a second pod beside the only one.
+fn is_needed(cluster: &Cluster, workload: WorkloadRef<'_>, setting: &Misplaced) -> bool {
+    setting.is_drastic
+        && setting.amounts.is_none()
+        && workload.kind == WorkloadKind::Deployment
         && cluster.replicas_of(workload).lowest == Some(1)
         && cluster.has_reason_for_turns(workload)
 }

@@ -219,4 +219,27 @@ fn writing_for_one_file_keeps_the_entries_of_the_others() {
         let outcome = run(&folder, &[&CHECK[..], &["--fail-on-stale", "--fail-on", "info"]].concat());
         assert_eq!(outcome.0, 0, "{outcome:?}");
     }
+    fs::write(folder.path().join("known.json"), "<<<<<<< HEAD\n").unwrap();
+    let (_, _, said) = run(&folder, &["--baseline", "known.json", "--write-baseline", "till.yaml"]);
+    assert!(said.contains("could not read the baseline"), "{said}");
+}
+
+#[test]
+fn what_was_accepted_in_a_deleted_overlay_is_new_in_another() {
+    let overlay = |pods: u8| {
+        format!(
+            "resources: [../base]\npatches: [{{target: {{kind: Deployment}}, patch: '- {{op: add, path: /spec/replicas, value: {pods}}}'}}]\n"
+        )
+    };
+    let folder = project(&[
+        ("base/web.yaml", &format!("{SERVICE}---\n{DEPLOYMENT}")),
+        ("base/kustomization.yaml", "resources: [web.yaml]\n"),
+        ("eu/kustomization.yaml", &overlay(1)),
+        ("us/kustomization.yaml", &overlay(3)),
+    ]);
+    let check = [&CHECK[..], &["--select", "single-replica"]].concat();
+    run(&folder, &[&check[..], &["--write-baseline"]].concat());
+    fs::remove_dir_all(folder.path().join("eu")).unwrap();
+    fs::write(folder.path().join("us/kustomization.yaml"), overlay(1)).unwrap();
+    assert_eq!(concise(&run(&folder, &check)), ["us/kustomization.yaml: single-replica"]);
 }

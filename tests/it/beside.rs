@@ -922,7 +922,8 @@ fn nobody_misses_a_budget_in_a_cluster_of_one_node() {
     let order = "apiVersion: kustomize.toolkit.fluxcd.io/v1\nkind: Kustomization\nmetadata: {name: all}\nspec: {path: ./apps}\n";
     for (order, opening, severity) in [
         (order, "# Tide\n\nA single-node [k3s](https://k3s.io) cluster.\n", "info"),
-        (order, "All runs on a single K3s server.\n", "info"),
+        (order, "All runs on a single K3s node.\n", "info"),
+        (order, "A single k3s server and four agents.\n", "warning"),
         (order, "Staging is a single-node k3s cluster.\n", "warning"),
         (order, "A single-node Redis on Kubernetes.\n", "warning"),
         ("", "Try it on a single-node k3s cluster.\n", "warning"),

@@ -155,14 +155,20 @@ spec:
 fn what_may_still_be_needed_is_not_called_unused() {
     let pod = format!("# lameduck: ignore[shutdown] why\n{}", POD.replace(": 0", ": 30"));
     let exemption = "exemptions: [{rules: [missing-pdb], reason: why}]\n";
-    let unused = |other: &str, options: &[&str]| {
-        let folder = project(&[("pod.yaml", &pod), ("lameduck.yaml", exemption), ("other.yaml", other)]);
-        run(&folder, &[options, &["--output-format", "concise"]].concat()).1.matches("keeps nothing quiet").count()
+    let unused = |other: (&str, &str), options: &[&str]| {
+        let folder =
+            project(&[("pod.yaml", &pod), ("lameduck.yaml", exemption), ("Chart.yaml", "name: till\n"), other]);
+        run(&folder, &[options, &["--no-render", "--output-format", "concise"]].concat())
+            .1
+            .matches("keeps nothing quiet")
+            .count()
     };
-    assert_eq!(unused("", &[]), 2);
-    assert_eq!(unused("", &["--ignore", "missing-prestop-delay"]), 1);
-    assert_eq!(unused("apiVersion: v1\nkind: Service\nmetadata: [\n", &[]), 0);
-    assert_eq!(unused("{{- if .Values.on }}\napiVersion: v1\nkind: Service\n{{- end }}\n", &[]), 0);
+    assert_eq!(unused(("other.yaml", ""), &[]), 2);
+    assert_eq!(unused(("other.yaml", ""), &["--ignore", "missing-prestop-delay"]), 1);
+    assert_eq!(unused(("other.yaml", "apiVersion: v1\nkind: Service\nmetadata: [\n"), &[]), 0);
+    let template = "{{- if .Values.on }}\napiVersion: v1\nkind: Service\n{{- end }}\n";
+    assert_eq!(unused(("templates/other.yaml", template), &[]), 1);
+    assert_eq!(unused(("roles/templates/other.yaml", template), &[]), 2);
 }
 
 #[test]

@@ -74,7 +74,7 @@ impl Cluster<'_> {
     }
 
     /// Whether a proxy of its pod hands requests on to a container that declares no port for them: it is a server on a socket,
-    /// or all that an upstream on the pod's own address, or in the file of OAuth2 Proxy, can mean.
+    /// or all that an upstream on the pod's own address can mean.
     fn is_upstream(&self, container: ContainerRef<'_>) -> bool {
         const SERVERS: &[&str] = &["daphne", "gunicorn", "hypercorn", "puma", "uvicorn", "uwsgi"];
         let says =
@@ -82,9 +82,7 @@ impl Cluster<'_> {
         let is_local = |text: &str| ["//127.0.0.1:", "//localhost:"].iter().any(|host| text.contains(host));
         let hands_on = |other: ContainerRef<'_>| {
             let is_told = other.words().flatten().any(|word| word.starts_with("--upstream") && is_local(word))
-                || other.env.iter().any(|it| it.name.contains("UPSTREAM") && it.value.as_deref().is_some_and(is_local))
-                || other.image().is_some_and(|it| it.contains("oauth2-proxy"))
-                    && other.words().flatten().any(|word| word.starts_with("--config"));
+                || other.env.iter().any(|it| it.name.contains("UPSTREAM") && it.value.as_deref().is_some_and(is_local));
             is_told && self.is_exposed(other)
         };
         let others = || self.containers(container.workload).filter(|other| other.index != container.index);

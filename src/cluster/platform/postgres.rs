@@ -24,6 +24,7 @@ impl Cluster<'_> {
     pub fn expects_drains(&self, database: Of<'_, Postgres>) -> bool {
         let class = database.storage_class.known().map_or("", String::as_str);
         let is_among = |words: &[&str]| class.split(['-', '.']).any(|part| words.contains(&part));
-        names_file_system(class) || is_among(ON_NETWORK) || self.is_of_production(database.object) && !is_among(ON_NODE)
+        !is_among(ON_NODE)
+            && (names_file_system(class) || is_among(ON_NETWORK) || self.is_of_production(database.object))
     }
 }

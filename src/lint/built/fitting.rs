@@ -38,8 +38,13 @@ impl Carrier<'_> {
 
     /// What to do where pods cannot get another value for a label of a Service, since a kustomization gives it to all.
     fn help_beside_common_label(&self, finding: &Finding) -> Option<String> {
-        finding.help.as_ref().filter(|help| help.contains(OWN_VALUE))?;
-        let mut files = self.files(finding.span).filter_map(|id| self.project.file(id));
+        let help = finding.help.as_ref().filter(|help| help.contains(OWN_VALUE))?;
+        let is_advised = |value: &&Piece| {
+            let key = self.text().get(..value.start as usize).and_then(|before| before.rsplit('\n').next());
+            key.is_some_and(|key| key.ends_with(": ") && help.contains(&format!("`{}", key.trim_start())))
+        };
+        let values = self.pieces_of(finding.span).iter().filter(is_advised);
+        let mut files = values.filter_map(|value| self.project.file(value.place.source));
         let path = &files.find(|file| is_kustomization(file.source.location()))?.source.path;
         Some(format!("give the right pods a label that `{path}` does not set, and then add it to this selector alone"))
     }

@@ -1,5 +1,6 @@
 //! Files that Flux or Argo CD never sees: the kustomization that it builds leaves them out, or its orders do.
 
+use std::cell::LazyCell;
 use std::collections::BTreeMap;
 
 use crate::cluster::Repositories;
@@ -17,6 +18,10 @@ pub(super) fn settle(
     repositories: Option<&Repositories>,
     files: &[Option<&File>],
 ) {
+    let prints_orders = LazyCell::new(|| {
+        let mut printed = files.iter().flatten().filter(|file| file.is_template()).flat_map(|file| &file.objects);
+        printed.any(|object| object.kind.starts_with("Application"))
+    });
     let mut known = BTreeMap::new();
     for diagnostic in diagnostics.iter_mut().filter(|it| it.severity > Severity::Info && it.built.is_none()) {
         let mut keeper = |id: SourceId| {
@@ -27,7 +32,8 @@ pub(super) fn settle(
                 let folder = folder_of(location);
                 let is_unordered = || {
                     worlds.is_excluded(location)
-                        || (worlds.passes_over(file) || worlds.is_retired(folder)) && !is_by_hand(folder)
+                        || (worlds.passes_over(file) || worlds.is_retired(folder) && !*prints_orders)
+                            && !is_by_hand(folder)
                 };
                 let who = worlds.is_kept_from(id).or_else(|| is_unordered().then_some("Argo CD"));
                 who.filter(|_| !is_by_hand(location))

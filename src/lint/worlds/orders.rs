@@ -199,8 +199,8 @@ fn flux_folders(file: &File, recipes: &Recipes, foreign: &BTreeSet<Span>) -> imp
 pub(in crate::lint) struct Applier {
     /// The file that says so.
     order: SourceId,
-    /// Whether somebody has put that aside.
-    is_aside: bool,
+    /// Its folder, if that is called as one for what was put aside.
+    aside: Option<String>,
     target: Target,
     /// The files of its folder that it leaves out. As with Argo CD, `*` goes into folders.
     exclude: Option<GlobMatcher>,
@@ -208,6 +208,10 @@ pub(in crate::lint) struct Applier {
     patches_pods: bool,
     /// How, if it is Argo CD.
     sync: Option<ArgoSync>,
+}
+
+fn aside(file: &File) -> Option<String> {
+    (Purpose::of(&file.source) == Purpose::Aside).then(|| folder_of(file.source.location()).to_owned())
 }
 
 /// What an order applies.
@@ -227,7 +231,7 @@ impl Applier {
         let patches_pods = delivery(set).is_some_and(|delivery| delivery.patches_pods);
         Self {
             order: file.id,
-            is_aside: Purpose::of(&file.source) == Purpose::Aside,
+            aside: aside(file),
             target,
             exclude: None,
             keeps,
@@ -257,7 +261,7 @@ impl Applier {
                 };
                 Some(Self {
                     order: file.id,
-                    is_aside: Purpose::of(&file.source) == Purpose::Aside,
+                    aside: aside(file),
                     target,
                     exclude: folder.exclude.known().and_then(|glob| Some(Glob::new(glob).ok()?.compile_matcher())),
                     keeps: delivery.keeps.clone(),
@@ -288,6 +292,11 @@ impl Applier {
     /// Whether it may be that it applies a folder.
     fn may_apply(&self, folder: &str) -> bool {
         matches!(&self.target, Target::Open(pattern) if pattern.may_mean(folder))
+    }
+
+    /// The same of a folder, or one above it.
+    fn may_lead_to(&self, folder: &str) -> bool {
+        up_from(folder).any(|above| self.builds(above) || self.may_apply(above))
     }
 
     fn keeps(&self, object: &Object) -> bool {
@@ -326,17 +335,21 @@ impl Worlds {
 
     /// Whether only applications of Argo CD that were put aside lead to a folder, while others are in force.
     pub(in crate::lint) fn is_retired(&self, folder: &str) -> bool {
-        let mut in_force = self.appliers.iter().filter(|it| !it.is_aside).peekable();
-        self.appliers.iter().any(|it| it.is_aside && it.sync.is_some() && it.applies(folder))
-            && in_force.peek().is_some()
-            && !in_force.any(|it| up_from(folder).any(|above| it.builds(above) || it.may_apply(above)))
+        let in_force = || self.appliers.iter().filter(|it| it.aside.is_none());
+        let is_reached = |folder: &str| in_force().any(|it| it.may_lead_to(folder));
+        let mut own = self.appliers.iter().filter(|it| it.sync.is_some() && it.applies(folder));
+        own.any(|it| it.aside.as_deref().is_some_and(|aside| !is_reached(aside)))
+            && in_force().next().is_some()
+            && !is_reached(folder)
     }
 
     /// Whether all who apply a folder have `directory.recurse`, with which Argo CD builds no kustomization.
     /// Source: argo-cd `pkg/apis/application/v1alpha1/types.go`, `ExplicitType`.
     pub(super) fn is_read_as_files(&self, folder: &str) -> bool {
         let mut all = self.appliers.iter().filter(|it| it.builds(folder) || it.may_apply(folder)).peekable();
-        all.peek().is_some() && all.all(|it| it.sync.is_some() && matches!(it.target, Target::Deep(_)))
+        all.peek().is_some()
+            && !self.is_written_for_flux(folder)
+            && all.all(|it| it.sync.is_some() && matches!(it.target, Target::Deep(_)))
     }
 
     /// Whether Argo CD is told to apply other things in place of a plain file that no order may lead to: a chart with one
@@ -344,7 +357,6 @@ impl Worlds {
     pub(in crate::lint) fn passes_over(&self, file: &File) -> bool {
         const MANY: usize = 10;
         let folder = folder_of(file.source.location());
-        let may_lead_here = |it: &Applier| up_from(folder).any(|above| it.builds(above) || it.may_apply(above));
         let is_plain = self.fate(file.id).is_none()
             && file.objects.iter().any(Object::is_analysed)
             && !self.recipes.contains_key(folder);
@@ -352,7 +364,7 @@ impl Worlds {
             || self.appliers.is_empty()
             || folder == top(file)
             || begins_a_cluster(folder)
-            || self.appliers.iter().any(may_lead_here)
+            || self.appliers.iter().any(|it| it.may_lead_to(folder))
         {
             return false;
         }
