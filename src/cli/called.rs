@@ -67,16 +67,19 @@ pub(super) fn in_folder(folder: &Path) -> Vec<Call> {
         let beside = file.parent().unwrap_or(folder).to_owned();
         paths(&text).into_iter().filter_map(move |(path, is_built)| {
             let is_there = [folder, &beside].iter().any(|top| top.join(&path).exists());
-            let is_plain = is_built && is_applied_plainly(&text, &path);
+            let is_plain = is_built && is_built_plainly(&text, &path, !is_document(&file));
             (is_built || is_there).then(|| Call { file: location.clone(), path, is_there, is_plain })
         })
     });
     calls.collect()
 }
 
-/// Whether a text gives a path, and no longer one, to `kubectl apply -k`.
-fn is_applied_plainly(text: &str, path: &str) -> bool {
-    let mut rests = text.split("apply -k ").skip(1).filter_map(|rest| rest.strip_prefix(path));
+/// Whether a text gives a path, and no longer one, to `kubectl apply -k`; or a script to Kustomize without the option for
+/// files outside of the folder.
+fn is_built_plainly(text: &str, path: &str, is_script: bool) -> bool {
+    let commands =
+        ["apply -k "].into_iter().chain((is_script && !text.contains("restrictor")).then_some("kustomize build "));
+    let mut rests = commands.flat_map(|command| text.split(command).skip(1)).filter_map(|rest| rest.strip_prefix(path));
     rests.any(|rest| {
         !rest.trim_start_matches(['/', '.']).starts_with(|next: char| next.is_alphanumeric() || "-_$".contains(next))
     })
@@ -331,8 +334,13 @@ mod tests {
     fn a_longer_path_is_another_one() {
         let text =
             "kustomize build --load-restrictor=none prod\nRun `kubectl apply -k prod-eu`, or kubectl apply -k dev.";
-        assert!(is_applied_plainly(text, "prod-eu") && is_applied_plainly(text, "dev"));
-        assert!(!is_applied_plainly(text, "prod"));
+        assert!(is_built_plainly(text, "prod-eu", false) && is_built_plainly(text, "dev", false));
+        assert!(!is_built_plainly(text, "prod", true));
+        assert_eq!(
+            [true, false].map(|is_script| is_built_plainly("kustomize build eu\n", "eu", is_script)),
+            [true, false]
+        );
+        assert!(!is_built_plainly("kustomize build eu --load-restrictor=none\n", "eu", true));
     }
 
     #[test]

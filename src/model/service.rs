@@ -56,6 +56,8 @@ pub struct Route {
     pub hosts: Vec<String>,
     /// Whether the first of them is for whatever no rule is about, and called `backend` as before `networking.k8s.io/v1`.
     pub has_old_default: bool,
+    /// Whether an Ingress has a path `/metrics`.
+    pub has_metrics: bool,
     /// `spec.ingressClassName` of an Ingress.
     pub class: Field<String>,
     /// `spec.port.targetPort` of OpenShift's Route: the name of the Service's port, or the number of that of the pods.

@@ -68,7 +68,10 @@ fn cause(workload: WorkloadRef<'_>, numbers: &RolloutNumbers) -> (Span, String) 
 fn all_nodes(cluster: &Cluster, workload: WorkloadRef<'_>) -> Option<Finding> {
     let amount = workload.strategy.rolling.as_ref()?.max_unavailable.set()?;
     let all = matches!(amount.value, Amount::Percent(100));
-    (all && cluster.strategy_of(workload) == StrategyKind::Rolling).then(|| {
+    // New managers of Longhorn wait until all old ones are gone. Source: longhorn/charts issue 245.
+    let has_to =
+        || cluster.containers(workload).any(|it| it.image().is_some_and(|image| image.contains("longhorn-manager")));
+    (all && cluster.strategy_of(workload) == StrategyKind::Rolling && !has_to()).then(|| {
         Finding::at(
             amount.place(),
             format!("a rolling update of {} may stop its pods on all nodes at once", workload.title()),

@@ -129,6 +129,15 @@ impl Cluster<'_> {
         })
     }
 
+    /// Whether a workload is a Vault that writes nothing down.
+    /// Source: <https://developer.hashicorp.com/vault/docs/concepts/dev-server>
+    pub(in crate::cluster) fn keeps_keys_in_memory(&self, workload: WorkloadRef<'_>) -> bool {
+        self.containers(workload).any(|container| {
+            container.image().is_some_and(|image| ["openbao", "vault"].contains(&Image::parse(image).name))
+                && container.words().flatten().flat_map(str::split_whitespace).any(|word| word == "-dev")
+        })
+    }
+
     /// The server whose data are in the only pod of a workload, and end with it. Members that copy their data get them back
     /// from one another.
     pub fn store_in_pod<'c>(&'c self, workload: WorkloadRef<'c>) -> Option<Store<'c>> {

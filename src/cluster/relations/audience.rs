@@ -49,7 +49,7 @@ impl Cluster<'_> {
         let routed = service.body.ports.first().filter(|port| {
             service.ports.len() == 1
                 && port.name.known().is_some_and(|name| APPLICATIONS.contains(&name.trim_start_matches("http-")))
-                && self.routes_of(service).next().is_some()
+                && self.routes_of(service).any(|route| !route.has_metrics)
         });
         service.body.traffic_ports().chain(routed)
     }

@@ -131,10 +131,27 @@ impl Cluster<'_> {
 
     /// Whether a change makes new pods for which a quota has no room.
     fn starts_refused_update(&self, change: &Change) -> bool {
-        let is_of_pods =
-            |it: &WorkloadRef<'_>| it.template.as_ref().is_some_and(|it| it.block.span.contains(change.base()));
-        !self.lacks().is_empty()
-            && self.workload_at(change.base()).filter(is_of_pods).is_some_and(|it| !self.lacks_of(it).is_empty())
+        !self.lacks().is_empty() && self.updated_by(change).is_some_and(|it| !self.lacks_of(it).is_empty())
+    }
+
+    /// Whether a repair starts an update that deletes data with the old pod, or puts a second server on them.
+    pub(crate) fn starts_costly_update(&self, repair: &Repair) -> bool {
+        repair.changes.iter().filter_map(|change| self.updated_by(change)).any(|workload| {
+            let is_on_folder = || {
+                self.obstacles(workload).iter().any(|it| matches!(it.need, Need::Folder(store) if !store.expendable))
+            };
+            self.store_in_pod(workload).is_some()
+                || self.keeps_keys_in_memory(workload)
+                || self.store_of(workload).is_some()
+                    && self.rollouts_of(workload).any(|it| it.surge > 0)
+                    && is_on_folder()
+        })
+    }
+
+    /// The workload whose pods a change replaces.
+    fn updated_by(&self, change: &Change) -> Option<WorkloadRef<'_>> {
+        let place = change.base();
+        self.workload_at(place).filter(|it| it.template.as_ref().is_some_and(|pod| pod.block.span.contains(place)))
     }
 
     /// Whether a change switches a workload on whose pods may take the room that a quota has for others.
@@ -196,8 +213,9 @@ impl Cluster<'_> {
             }
             by_file
         });
-        let mut here = by_file.get(&place.source)?.iter().filter_map(|&id| self.workload(id));
-        here.find(|workload| workload.object.span.contains(place))
+        let here = by_file.get(&place.source)?;
+        let before = here.partition_point(|&id| self.object(id).is_some_and(|it| it.span.start <= place.start));
+        self.workload(*here.get(before.checked_sub(1)?)?).filter(|workload| workload.object.span.contains(place))
     }
 }
 

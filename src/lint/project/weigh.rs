@@ -24,6 +24,9 @@ pub(in crate::lint) fn weigh(cluster: &Cluster, rule: &Rule, finding: &mut Findi
         let repair = finding.repair.take().filter(|_| !cluster.stalls_delivery(finding.subject));
         finding.repair = repair.map(|repair| repair.risky_if(true));
     }
+    if rule.group != Group::Input && finding.repair.take_if(|repair| cluster.starts_costly_update(repair)).is_some() {
+        finding.by_hand = Some("it replaces the pod, and that may cost data");
+    }
     // A test may compare its files with what a program makes.
     if cluster.purpose_of_file(finding.span) == Purpose::Test && !is_about_us(rule) {
         finding.repair = None;

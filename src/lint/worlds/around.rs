@@ -42,7 +42,7 @@ pub struct Call {
     pub path: String,
     /// Whether something is there.
     pub is_there: bool,
-    /// Whether it is given to `kubectl apply -k`, which takes none of Kustomize's options.
+    /// Whether it is built without Kustomize's options, as by `kubectl apply -k`.
     pub is_plain: bool,
 }
 

@@ -167,7 +167,7 @@ impl Worlds {
         folder.is_some_and(|it| self.is_read_as_files(it) && !Called::new(&calls(it), &self.recipes).has(it))
     }
 
-    /// Whether somebody is told to apply a folder by `kubectl apply -k`, in a project without Flux and Argo CD.
+    /// Whether somebody is told to build a folder without options, in a project without Flux and Argo CD.
     fn is_for_kubectl(&self, world: &World, calls: Calls<'_>) -> bool {
         world.folder.as_ref().filter(|_| self.orders.is_empty()).is_some_and(|folder| {
             let plain: Vec<Call> = calls(folder).into_iter().filter(|call| call.is_plain).collect();
@@ -341,8 +341,7 @@ fn dropped_by_flux(problem: &Problem) -> Problem {
 
 /// What is wrong with a file outside of the folder where no option lets it pass.
 fn without_option(problem: &Problem) -> Problem {
-    let help =
-        "move it here, or name a folder with a kustomization of its own: `kubectl apply -k` has no option for it";
+    let help = "move it here, or name a folder with a kustomization of its own: it is built without `--load-restrictor`, and `kubectl apply -k` has no option for it";
     Problem { kind: ProblemKind::Missing, help: Some(help.to_owned()), ..problem.clone() }
 }
 

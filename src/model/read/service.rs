@@ -55,7 +55,7 @@ pub(super) fn ingress(object: &Fields<'_, '_>) -> Route {
     let Some(spec) = object.fields("spec", &INGRESS) else {
         return Route::default();
     };
-    let (mut backends, mut hosts) = (Vec::new(), Vec::new());
+    let (mut backends, mut hosts, mut has_metrics) = (Vec::new(), Vec::new(), false);
     let of_rest = |name| spec.fields(name, &INGRESS_BACKEND).and_then(|fields| ingress_backend(&fields));
     let old_default = of_rest("backend");
     let has_old_default = old_default.is_some();
@@ -64,10 +64,11 @@ pub(super) fn ingress(object: &Fields<'_, '_>) -> Route {
         hosts.extend(rule.text("host").known().cloned());
         let paths = rule.fields("http", &INGRESS_HTTP).map(|http| http.each("paths", &INGRESS_PATH));
         for path in paths.unwrap_or_default() {
+            has_metrics |= path.get("path").is_some_and(|it| it.node.text().contains("/metrics"));
             backends.extend(path.fields("backend", &INGRESS_BACKEND).and_then(|fields| ingress_backend(&fields)));
         }
     }
-    Route { backends, has_old_default, hosts, class: spec.text("ingressClassName"), ..Route::default() }
+    Route { backends, has_old_default, has_metrics, hosts, class: spec.text("ingressClassName"), ..Route::default() }
 }
 
 fn ingress_backend(fields: &Fields<'_, '_>) -> Option<Backend> {
