@@ -28,7 +28,7 @@ use crate::cluster::{Beside, Purpose, WorkloadRef, is_for_users, is_kustomizatio
 use crate::compose::Rendering;
 use crate::finding::{Finding, Severity};
 use crate::join::{by_parts, in_turn};
-use crate::model::{DROPPED, Object};
+use crate::model::Object;
 use crate::report::{Built, ObjectName};
 use crate::rule;
 use crate::rules::RULES;
@@ -199,8 +199,8 @@ impl Project<'_> {
             found.retain_mut(|(rule, finding)| {
                 !ASK_FOR_BUDGET.contains(&rule.id) || self.lacks_budget(finding, &project.cluster, alike, fellows)
             });
-            for (_, finding) in found.iter_mut().filter(|(_, finding)| finding.message.contains(DROPPED)) {
-                self.tell_who_drops_built(finding, alike, locate::object_at(&first.file, finding.span));
+            for (_, finding) in found.iter_mut().filter(|(rule, finding)| dropped::depends_on_applier(rule, finding)) {
+                self.tell_who_applies_built(finding, alike, locate::object_at(&first.file, finding.span));
             }
             if first.rendering.is_chart {
                 // Of two equal keys Helm takes either.
@@ -236,8 +236,8 @@ impl Project<'_> {
         instances
     }
 
-    /// Says what becomes of an unknown field in worlds that Flux or Argo CD applies, all of them.
-    fn tell_who_drops_built(&self, finding: &mut Finding, alike: &[&World], object: Option<&Object>) {
+    /// Says what becomes of a wrong field in worlds that Flux or Argo CD applies, all of them.
+    fn tell_who_applies_built(&self, finding: &mut Finding, alike: &[&World], object: Option<&Object>) {
         let Some(worlds) = self.worlds else { return };
         if alike.iter().all(|world| worlds.is_by_flux(world)) {
             return dropped::by_flux(finding, object);

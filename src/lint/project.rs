@@ -39,7 +39,7 @@ use crate::cluster::{Beside, Cluster, OwnImages, Purposes, Repositories, is_patc
 use crate::config::{Config, Settings};
 use crate::finding::{Finding, Label};
 use crate::join::{Join, both, by_parts, in_turn};
-use crate::model::{DROPPED, Object, Problem, ProblemKind};
+use crate::model::{Object, Problem, ProblemKind};
 use crate::report::{Aside, Coverage, Diagnostic, Report};
 use crate::rule::Rule;
 use crate::rules::RULES;
@@ -259,7 +259,7 @@ impl<'f> Project<'f> {
             findings.extend(found.into_iter().filter_map(|(rule, mut finding)| {
                 let of = self.cluster.file_of(finding.subject);
                 let counts = self.worlds.is_none_or(|worlds| worlds.weigh_written(rule, &mut finding, of));
-                if rule.id == "wrong-type" || finding.message.contains(DROPPED) {
+                if dropped::depends_on_applier(rule, &finding) {
                     self.tell_who_applies(&mut finding);
                 }
                 // Beside a forgotten file a budget that is built has more pods than are written there.
@@ -332,7 +332,6 @@ impl<'f> Project<'f> {
         let (folder, object) = (folder_of(file.source.location()), locate::object_at(file, finding.span));
         if worlds.is_written_for_flux(folder) {
             dropped::by_flux(finding, object);
-            dropped::quoted_by_flux(finding, object);
         } else {
             dropped::by_argo_cd(finding, object, &syncs_written(&worlds.appliers, folder));
         }

@@ -187,9 +187,9 @@ impl Worlds {
         user.map_or_else(|| folder_of(path), |(folder, _)| folder)
     }
 
-    /// Whether Flux builds a folder and applies what comes out.
+    /// Whether Flux builds a folder and applies what comes out: it is told to, or finds it below one without a kustomization.
     pub(super) fn is_by_flux(&self, world: &World) -> bool {
-        world.folder.as_ref().is_some_and(|folder| self.by_flux.contains(folder))
+        world.folder.as_ref().is_some_and(|folder| self.by_flux.contains(folder) || self.is_written_for_flux(folder))
     }
 
     /// Whether somebody else applies a folder than Flux, which is told of others.

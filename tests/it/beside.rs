@@ -990,3 +990,11 @@ fn make_writes_the_webhooks_of_an_operator() {
         assert_eq!(first_finding("kustomization-refused", &files)["severity"], severity);
     }
 }
+
+#[test]
+fn a_filtered_mirror_lacks_files_on_purpose() {
+    for (opening, code) in [("A filtered mirror of a private repository.\n", 0), ("A private mirror of images.\n", 1)] {
+        let folder = project(&[("README.md", opening), ("till/kustomization.yaml", "resources: [keys.sops.yaml]\n")]);
+        assert_eq!(run(&folder, &[]).0, code, "{opening}");
+    }
+}

@@ -23,6 +23,7 @@ impl Cluster<'_> {
         // The amount that never blocks needs a number of pods, which nobody knows here.
         if !self.counts_pods(budget) {
             return match numbers.expected {
+                1 if self.workloads_of_budget(budget).any(is_counted) => self.one_at_a_time_advice(budget),
                 1 => "delete the budget: it can only keep the node from being drained".to_owned(),
                 pods => format!("write `minAvailable: {}`", pods - 1),
             };

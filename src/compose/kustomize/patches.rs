@@ -142,7 +142,9 @@ pub(super) fn apply<'s>(objects: &mut Vec<Object<'s>>, patch: &Patch<'s>, how: &
         }
         (Patch::Operations(operations), None) => {
             let problem = refused(operations.place, "a JSON patch does not say which object it is for");
-            merge.problems.push(help(problem, "write `target: {kind: Deployment, name: web}`, say, beside the patch"));
+            merge
+                .problems
+                .push(help(problem, "add `target: {kind: KIND, name: NAME}` to its item in the kustomization"));
         }
     }
 }

@@ -31,6 +31,8 @@ pub(super) fn settle(diagnostics: &mut [Diagnostic], repositories: &Repositories
             format!("; unless `envsubst` in `{script}` fills it in")
         } else if is_generated_first(diagnostic, location, repositories, files) {
             "; `controller-gen` in the Makefile writes it".to_owned()
+        } else if diagnostic.finding.message.starts_with(FINDS_NOTHING) && is_excerpt(&file.source, repositories) {
+            "; the README says that this is a filtered copy".to_owned()
         } else if is_of_form && is_cut() {
             format!("; `{CUT_OUT}` says that this is a copy from which something was cut")
         } else if diagnostic.built.is_some() {
@@ -45,6 +47,16 @@ pub(super) fn settle(diagnostics: &mut [Diagnostic], repositories: &Repositories
         diagnostic.severity = Severity::Info;
         diagnostic.finding.message.push_str(&reason);
     }
+}
+
+/// Whether the README of a file's project opens by saying that it shows only a part of another repository.
+fn is_excerpt(source: &Source, repositories: &Repositories) -> bool {
+    const OPENING: usize = 10;
+    const SAYS: [&[&str]; 3] =
+        [&["filtered", "redacted", "sanitized", "sanitised"], &["copy of", "mirror of", "snapshot of"], &["private"]];
+    let says_so = |line: &str| SAYS.iter().all(|words| words.iter().any(|word| line.contains(word)));
+    let top = source.location().get(..source.project).unwrap_or("").trim_end_matches('/');
+    repositories.text_of(&format!("{top}/README.md")).is_some_and(|text| text.lines().take(OPENING).any(says_so))
 }
 
 /// The script that may fill in the `${NAME}` that a finding is about. A kustomization is read before what it builds.

@@ -1,14 +1,22 @@
 //! What becomes of a field that the API does not take, by who applies it.
 
 use crate::finding::{Finding, Severity};
-use crate::model::{ArgoSync, DROPPED, HARMLESS, LASTING, Object, REQUIRED, group_of, is_custom};
+use crate::model::{ArgoSync, DROPPED, HARMLESS, LASTING, Labels, Metadata, Object, REQUIRED, group_of, is_custom};
 use crate::repair::Change;
+use crate::rule::Rule;
+
+/// Whether a finding is about such a field.
+pub(in crate::lint) fn depends_on_applier(rule: &Rule, finding: &Finding) -> bool {
+    rule.id == "wrong-type" || finding.message.contains(DROPPED)
+}
 
 /// Flux reads objects of Kubernetes' own kinds by their types first, which loses the field, and applies all others on the
 /// server, which refuses it.
 /// Source: `fluxcd/pkg/ssa/normalize`, `UnstructuredList`.
 pub(in crate::lint) fn by_flux(finding: &mut Finding, object: Option<&Object>) {
-    let Some((what, _)) = finding.message.split_once(DROPPED) else { return };
+    let Some((what, _)) = finding.message.split_once(DROPPED) else {
+        return object.into_iter().for_each(|object| no_string_for_flux(finding, &object.metadata));
+    };
     if object.is_none_or(|object| is_custom(group_of(&object.api_version.value))) {
         finding.message = format!("{what}Flux refuses it, and with it all that its Kustomization applies");
     } else {
@@ -16,12 +24,19 @@ pub(in crate::lint) fn by_flux(finding: &mut Finding, object: Option<&Object>) {
     }
 }
 
-/// Flux has Kustomize build a plain folder, too, which makes a string of each annotation of an object itself.
-pub(in crate::lint) fn quoted_by_flux(finding: &mut Finding, object: Option<&Object>) {
-    let mut annotations = object.into_iter().flat_map(|object| &object.metadata.annotations.entries);
-    if annotations.any(|it| (it.place().start..it.place().end).contains(&finding.span.start)) {
+/// Flux has Kustomize build a plain folder, too, which makes a string of each annotation of an object itself. Of its labels
+/// it reads none where one is no string. Source: <https://github.com/fluxcd/flux2/pull/5906>
+fn no_string_for_flux(finding: &mut Finding, metadata: &Metadata) {
+    let start = finding.span.start;
+    let is_among = |all: &Labels| all.entries.iter().any(|it| (it.place().start..it.place().end).contains(&start));
+    if is_among(&metadata.annotations) {
         finding.message.push_str("; Flux makes one of it");
         finding.severity = Some(Severity::Info);
+    } else if is_among(&metadata.labels) {
+        finding.message.push_str(": Flux applies the object without any of its own labels");
+        finding.help.iter_mut().for_each(|help| help.push_str("; all of them count from then on"));
+        finding.severity = Some(finding.severity.map_or(Severity::Warning, |it| it.min(Severity::Warning)));
+        finding.repair = None;
     }
 }
 

@@ -158,7 +158,9 @@ impl Worlds {
                 && world.folder.as_deref() == Some(folder_of(file.source.location()))
                 && key().is_some_and(|key| SETTINGS.contains(&key))
         };
-        problem.kind == ProblemKind::Refused && self.is_by_flux(world) && kustomizations.iter().any(has_it)
+        problem.kind == ProblemKind::Refused
+            && world.folder.as_ref().is_some_and(|it| self.by_flux.contains(it))
+            && kustomizations.iter().any(has_it)
     }
 
     /// Whether a folder with problems is applied without its kustomization, which nobody else is told to build.
@@ -296,7 +298,7 @@ impl Worlds {
         let mut users = self.all.iter().filter(|world| world.rendering.inputs.contains(&label.span.source));
         users.find_map(|world| {
             let folder = world.folder.as_ref()?;
-            if self.is_by_flux(world) || self.is_written_for_flux(folder) {
+            if self.is_by_flux(world) {
                 return Some("Flux");
             }
             self.roots.as_ref().is_some_and(|(delivered, _)| delivered.contains(folder)).then_some("Argo CD")
