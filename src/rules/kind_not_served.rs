@@ -104,8 +104,12 @@ fn changes(object: &Object, api_version: &str) -> Cow<'static, str> {
         let template = workload.template.as_ref().filter(|_| workload.selector.is_none());
         return template.map_or(Cow::Borrowed(""), |template| format!(", and {}", select_own(&template.labels)).into());
     }
+    let by_default = matches!(&object.body, Body::Webhooks(all) if all.iter().any(|it| it.failure_policy.is_absent()));
     let changes = match (object.kind.value.as_str(), api_version) {
         ("HorizontalPodAutoscaler", "autoscaling/v2beta1") => ", with a `target` in each metric",
+        (_, "admissionregistration.k8s.io/v1beta1") if by_default => {
+            ", with `sideEffects`, `admissionReviewVersions` and a `failurePolicy` for each webhook: its default was `Ignore`, and is `Fail`"
+        }
         (_, "admissionregistration.k8s.io/v1beta1") => {
             ", with `sideEffects` and `admissionReviewVersions` for each webhook"
         }

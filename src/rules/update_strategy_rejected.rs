@@ -72,7 +72,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
             .severity(Severity::Warning),
             StrategyRefusal::BothZero(rolling) => {
                 let why = if workload.is_per_node() && rolling.max_surge.is_absent() { ", the default," } else { "" };
-                let (help, repair) = cluster.get_rolling(workload);
+                let (help, repair) = cluster.unfreeze_update(workload);
                 Finding::at(
                     rolling.max_unavailable.place().unwrap_or(rolling.block.key),
                     format!("{refused}: `maxSurge`{why} and `maxUnavailable` may not both be 0"),

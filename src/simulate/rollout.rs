@@ -182,7 +182,7 @@ fn refused(name: &str, adviser: &Adviser<'_>) -> Option<Rollout> {
             let (why, advice, place) = match refusal {
                 StrategyRefusal::BothZero(rolling) => (
                     "`maxSurge` and `maxUnavailable` may not both be 0",
-                    cluster.get_rolling(workload).0,
+                    cluster.unfreeze_update(workload).0,
                     rolling.max_unavailable.place(),
                 ),
                 StrategyRefusal::BothSet(rolling) => (

@@ -171,3 +171,17 @@ fn a_chart_that_is_packed_with_one_version_keeps_its_selector() {
         assert_eq!(severities(&project, "selector-volatile-label"), [severity]);
     }
 }
+
+#[test]
+fn blocks_and_definitions_are_not_mended_as_single_lines() {
+    let Some((chart, write)) = begin_chart("") else { return };
+    write("values.yaml", "marks:\n  tier: 1\n");
+    write("templates/_labels.tpl", "{{- define \"selected\" -}}\napp: web\n{{- end }}\n");
+    write(
+        "templates/web.yaml",
+        "apiVersion: v1\nkind: Service\nmetadata:\n  name: web\n  annotations:\n    {{- toYaml .Values.marks | nindent 4 }}\n  \
+         labels:\n    {{- include \"selected\" . | nindent 4 }}\n    app: web\nspec: {ports: [{port: 80}]}\n",
+    );
+    advises(&chart, "wrong-type", "write `tier: \"1\"` (in the values)");
+    advises(&chart, "duplicate-key", "not from a definition that a selector includes");
+}

@@ -96,9 +96,9 @@ impl<'c> Obstacle<'c> {
     }
 
     /// Whether it is about a device that several pods can share where its plugin is told so, as it mostly is: a GPU of
-    /// Intel's.
+    /// Intel's, or `gpu-all` of generic-cdi-plugin.
     pub fn is_mostly_shared(&self) -> bool {
-        matches!(self.need, Need::Device(device) if device.value.starts_with("gpu.intel.com/"))
+        matches!(self.need, Need::Device(device) if device.value.starts_with("gpu.intel.com/") || device.value.ends_with("/gpu-all"))
     }
 
     /// On what condition there may be two.

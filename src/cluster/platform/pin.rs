@@ -78,11 +78,16 @@ impl Cluster<'_> {
     /// What a workload needs that other nodes may lack, so that its node was chosen and not only named: a device, or a
     /// taint that it bears.
     pub fn need_of_node(&self, workload: WorkloadRef<'_>) -> Option<String> {
+        const PLUGGED: &[&str] = &["/dev/apex", "/dev/bus/usb", "/dev/dri", "/dev/serial", "/dev/tty", "/dev/video"];
         let spec = &self.template_of(workload)?.spec;
         let containers = spec.containers.iter().chain(&spec.init_containers);
         let device = containers.flat_map(|container| &container.devices).next().or_else(|| spec.device_claims.first());
         let taint = || spec.tolerations.iter().map(|toleration| &toleration.key).find(|key| sets_apart(key));
-        let device = device.map(|device| format!("it needs `{}`", device.value));
+        let plugged = spec.volumes.iter().find_map(|volume| match &volume.storage {
+            Storage::HostPath(path) if PLUGGED.iter().any(|device| path.starts_with(device)) => Some(path),
+            _ => None,
+        });
+        let device = device.map(|device| &device.value).or(plugged).map(|device| format!("it needs `{device}`"));
         device.or_else(|| taint().map(|key| format!("it bears the taint `{key}`, which is for few nodes")))
     }
 

@@ -233,7 +233,9 @@ impl Cluster<'_> {
         let leads_there = |other: &ServicePort| {
             speaks(&other.protocol, protocol) && other.target_port().is_some_and(|target| is_port(port, &target))
         };
+        let is_of_store = || ["amqp", "mongo", "mysql", "postgres", "redis"].iter().any(|it| own.ends_with(it));
         are_at_odds(name, own)
+            || name.contains("metrics") && is_of_store()
             || is_for_probes(own) && !is_for_probes(name)
             || is_for_keepers(own) && !is_for_keepers(name) && purpose(name) != purpose(own)
             || service.ports.iter().any(leads_there)

@@ -54,7 +54,7 @@ impl Cluster<'_> {
     }
 
     /// What to write for an update that may neither add a pod nor take one. Only `Recreate` waits until the old one is gone.
-    pub fn get_rolling(&self, workload: WorkloadRef<'_>) -> (String, Option<Repair>) {
+    pub fn unfreeze_update(&self, workload: WorkloadRef<'_>) -> (String, Option<Repair>) {
         if workload.kind == WorkloadKind::Deployment && self.has_to_be_alone(workload) {
             return (self.advise_recreate(workload, "", SO_ALONE), None);
         }
@@ -301,9 +301,9 @@ impl Cluster<'_> {
                 (self.advise_recreate(workload, "", ": only that waits until the old server has ended"), None)
             }
             Some(_) => {
-                let leave =
-                    "leave it, unless two pods may run at once: only then `maxUnavailable: 0` keeps one answering";
-                (leave.to_owned(), None)
+                let surge = if numbers.surge == 0 { " with `maxSurge: 1`" } else { "" };
+                let then = format!("only then `maxUnavailable: 0`{surge} keeps one answering");
+                (format!("leave it, unless two pods may run at once: {then}"), None)
             }
             // An old pod has to go before a new one may take its place.
             None if self.keeps_apart(workload).is_some() => {

@@ -18,7 +18,12 @@ impl Carrier<'_> {
         let origin = self.world.origin(place);
         let is_of_values = self.remarks(place).any(Remark::is_key);
         let template = self.project.file(origin.source).and_then(File::whole_text).unwrap_or("");
+        let is_block = || self.written(origin).is_some_and(|it| it.contains("toYaml"));
         let help = match rule {
+            "wrong-type" if is_of_values && is_block() => noted(&help, "in the values"),
+            "duplicate-key" if help.starts_with("remove the first") && template.contains("include ") => {
+                noted(&help, "but not from a definition that a selector includes, too")
+            }
             // To write the value there would take it from the values.
             "wrong-type" if is_of_values && help.ends_with("\"`") => "put `| quote` behind what prints it".to_owned(),
             "pdb-blocks-eviction" if !is_of_values && !self.is_packed(origin) => {
@@ -37,7 +42,7 @@ impl Carrier<'_> {
                 1,
             ),
             // Files of values are merged.
-            "update-strategy-rejected" if self.written(origin).is_some_and(|it| it.contains("toYaml")) => {
+            "update-strategy-rejected" if is_block() => {
                 help.replacen("remove the `rollingUpdate` block", "write `rollingUpdate: null` in the values", 1)
             }
             _ => self.by_key(&help, place).unwrap_or(help),

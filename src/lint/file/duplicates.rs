@@ -71,9 +71,9 @@ pub(in crate::lint) fn problems(tree: &Tree<'_>, read_as: ReadAs) -> Vec<Problem
 fn copy(tree: &Tree<'_>, begins: &Duplicate) -> Option<Problem> {
     let mut effort = EFFORT;
     let mut values = tree.duplicates().iter().map(|duplicate| tree.values_of(duplicate));
-    values.all(|[first, last]| has(last, first, true, &mut effort)).then(|| Problem {
-        help: Some("remove the copy that begins here: kustomize refuses it".to_owned()),
-        ..repeated_key(begins, "as all of this object is")
+    values.all(|[first, last]| first.value() == Value::Null || has(last, first, true, &mut effort)).then(|| Problem {
+        help: Some("remove the first of each field that is written twice: kustomize refuses both".to_owned()),
+        ..repeated_key(begins, "as more of this object is")
     })
 }
 

@@ -210,6 +210,7 @@ pub(in crate::lint) struct Applier {
     sync: Option<ArgoSync>,
 }
 
+/// The folder of a file that was put aside.
 fn aside(file: &File) -> Option<String> {
     (Purpose::of(&file.source) == Purpose::Aside).then(|| folder_of(file.source.location()).to_owned())
 }

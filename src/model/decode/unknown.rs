@@ -33,6 +33,14 @@ impl Reader {
                 {
                     Advice::Remove(TWICE)
                 }
+                Some(Advice::Move(_, (_, "readOnly")))
+                    if mapping.knows("emptyDir") && at.node.get("persistentVolumeClaim").is_none() =>
+                {
+                    Advice::Replace("remove it, or write it where the volume is mounted")
+                }
+                Some(Advice::Move(_, (_, "sysctls"))) => Advice::Replace(
+                    "move it to `securityContext` of the pod, if the kubelet allows these: else the pod does not start",
+                ),
                 Some(Advice::Move(place, home)) => {
                     if let Some(reason) = said(&entry) {
                         Advice::Drop(reason)
