@@ -229,7 +229,7 @@ fn check(options: &Check) -> Result<Exit, Failure> {
     let known = known.get().and_then(Option::as_ref);
     progress.end();
     if options.write_baseline {
-        return baselines.write(&report, &settings, &options.paths);
+        return baselines.write(&report, &settings, &options.paths, &around);
     }
     let accept = |report: &mut Report| {
         let outcomes = baselines.apply(report, &settings, &around);

@@ -30,7 +30,7 @@ pub struct Entry {
     pub path: String,
     /// The word that is wrong, where the field does not tell: an item of `resources`, or a key in a template.
     #[serde(default, skip_serializing_if = "String::is_empty")]
-    pub(super) word: String,
+    word: String,
 }
 
 /// Rules of which two findings may differ in nothing but a word.

@@ -35,9 +35,6 @@ impl Objects {
     }
 }
 
-/// What entries have for an object that tells nothing: any folder may have such a one.
-const NAMELESS: &[&str] = &["", "Component", "Kustomization"];
-
 /// Files and objects of entries, with those in which they are now.
 pub(super) type Moved<'e> = BTreeMap<(&'e str, &'e str), (String, String)>;
 
@@ -49,7 +46,7 @@ pub(super) fn moved<'e>(entries: &'e [Entry], objects: &Objects) -> Moved<'e> {
     }
     let named = entries.iter().filter(|entry| entry.fingerprint.is_none());
     let known: BTreeSet<(&str, &str)> = named.map(|entry| (entry.file.as_str(), entry.object.as_str())).collect();
-    let lost: Vec<_> = known.iter().copied().filter(|at| !NAMELESS.contains(&at.1) && !objects.has(*at)).collect();
+    let lost: Vec<_> = known.iter().copied().filter(|at| !at.1.is_empty() && !objects.has(*at)).collect();
     if lost.is_empty() {
         return Moved::new();
     }
@@ -121,12 +118,14 @@ pub(super) fn out_of_gone_files(
     }
 }
 
-/// Whether the file of a finding may be one that is gone: it has moved with its folder, or has a new name there. One overlay
-/// is not another, unless the same word is wrong in it.
+/// Whether the file of a finding may be one that is gone: it has moved with its chart, or with its whole path into a folder
+/// or out of one, or has a new name where it was. An overlay that is called alike may have been there all along.
 fn may_have_been_in(finding: &Entry, gone: &str) -> bool {
-    let ends_alike = |parts| gone.rsplit('/').zip(finding.file.rsplit('/')).take(parts).all(|(a, b)| a == b);
-    let is_beside = gone.rsplit('/').skip(1).eq(finding.file.rsplit('/').skip(1));
-    ends_alike(if finding.word.is_empty() { 2 } else { 1 }) || is_beside && !finding.object.is_empty()
+    let file = finding.file.as_str();
+    let [old, new] = [gone, file].map(|it| it.rsplit_once("templates/").map(|(_, name)| name));
+    old.is_some() && old == new
+        || gone.rsplit('/').zip(file.rsplit('/')).all(|(a, b)| a == b)
+        || gone.rsplit('/').skip(1).eq(file.rsplit('/').skip(1)) && !finding.object.is_empty()
 }
 
 /// How many bytes two paths share at both ends.

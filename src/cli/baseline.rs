@@ -32,7 +32,7 @@ struct Known {
     file: PathBuf,
     /// Of the file, like the location of a source, with a `/` behind it.
     folder: String,
-    /// Empty when it is to be written anew.
+    /// Empty when it is to be written, and cannot be read.
     baseline: Baseline,
 }
 
@@ -95,9 +95,11 @@ impl Baselines {
             if !options.write_baseline {
                 return read(file, bytes);
             }
-            let has_others = !options.paths.is_empty() && file.metadata().is_ok_and(|it| it.is_file() && it.len() > 0);
-            let lost = |failure: Failure| terminal::warn(&failure.help("it is written anew, for these paths alone"));
-            Ok(has_others.then(|| read(file, bytes).map_err(lost).ok()).flatten().unwrap_or_default())
+            let is_there = file.metadata().is_ok_and(|it| it.is_file() && it.len() > 0);
+            let lost = |failure: Failure| {
+                terminal::warn(&failure.help("it is written anew, with the findings of this run alone"));
+            };
+            Ok(is_there.then(|| read(file, bytes).map_err(lost).ok()).flatten().unwrap_or_default())
         };
         Self::open(files, is_named, &baseline)
     }
@@ -142,22 +144,30 @@ impl Baselines {
     }
 
     /// Writes all findings of a report to the baselines of their files. What these accept outside of the given paths
-    /// stays.
-    pub(super) fn write(&self, report: &Report, settings: &Settings, paths: &[PathBuf]) -> Result<Exit, Failure> {
+    /// stays, and in files that could not be analysed.
+    pub(super) fn write(
+        &self,
+        report: &Report,
+        settings: &Settings,
+        paths: &[PathBuf],
+        around: &Around,
+    ) -> Result<Exit, Failure> {
         let looked_at = looked_at(report);
         let named: Vec<PathBuf> = paths.iter().map(|path| super::paths::physical_file(path)).collect();
+        let unread: BTreeSet<&str> = report.coverage.not_analysed.iter().map(|it| it.path.as_str()).collect();
+        let unread: BTreeSet<&str> =
+            report.sources.iter().filter(|it| unread.contains(&*it.path)).map(Source::location).collect();
+        let stays = |location: &str| {
+            let is_outside = !named.is_empty() && !named.iter().any(|path| Path::new(location).starts_with(path));
+            is_outside && !looked_at.contains(location) || unread.contains(location)
+        };
         let sources = Sources::from(&*report.sources);
-        for known in &self.all {
+        for (known, ground) in self.all.iter().zip(self.grounds(around)) {
             let here = report.diagnostics.iter().filter(|diagnostic| self.holds(known, diagnostic, &sources, settings));
             let here: Vec<Diagnostic> = here.cloned().collect();
             let mut baseline = Baseline::beside(&here, &sources, &known.folder);
-            let ground = Ground { folder: known.folder.clone(), ..Ground::default() };
             let outcome = known.baseline.sort_out(here, &sources, &ground, "");
-            baseline.keep(known.baseline.unmet(&outcome).filter(|entry| {
-                let location = known.location(entry, &outcome);
-                !looked_at.contains(location.as_str())
-                    && !named.iter().any(|path| Path::new(&location).starts_with(path))
-            }));
+            baseline.keep(known.baseline.unmet(&outcome).filter(|entry| stays(&known.location(entry, &outcome))));
             output::write(Some(&known.file), |out| out.write_all(baseline.to_text().as_bytes()))?;
         }
         Ok(Exit::Clean)

@@ -77,10 +77,12 @@ pub(super) fn in_folder(folder: &Path) -> Vec<Call> {
 /// Whether a text gives a path, and no longer one, to `kubectl apply -k`; or a script to Kustomize without the option for
 /// files outside of the folder.
 fn is_built_plainly(text: &str, path: &str, is_script: bool) -> bool {
-    let commands =
-        ["apply -k "].into_iter().chain((is_script && !text.contains("restrictor")).then_some("kustomize build "));
-    let mut rests = commands.flat_map(|command| text.split(command).skip(1)).filter_map(|rest| rest.strip_prefix(path));
-    rests.any(|rest| {
+    let has_no_option = |rest: &&str| {
+        let command = rest.split(['\n', '|', '>']).next().unwrap_or(rest);
+        is_script && !command.contains('$') && !text.contains("restrictor")
+    };
+    let rests = text.split("apply -k ").skip(1).chain(text.split("kustomize build ").skip(1).filter(has_no_option));
+    rests.filter_map(|rest| rest.strip_prefix(path)).any(|rest| {
         !rest.trim_start_matches(['/', '.']).starts_with(|next: char| next.is_alphanumeric() || "-_$".contains(next))
     })
 }
@@ -341,6 +343,7 @@ mod tests {
             [true, false]
         );
         assert!(!is_built_plainly("kustomize build eu --load-restrictor=none\n", "eu", true));
+        assert!(!is_built_plainly("kustomize build eu $(FLAGS)\n", "eu", true));
     }
 
     #[test]

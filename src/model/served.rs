@@ -173,12 +173,13 @@ pub(super) fn meant(api_version: &str, kind: &str) -> Option<(&'static str, &'st
     (is_wrong && !is_of_a_tool(group, served.kind)).then_some((version.name, served.kind))
 }
 
-/// Whether a group resembles none of Kubernetes' own, and nothing that people write for one: `openslo/v1` has a `Service`, too.
+/// Whether a `Service` has a group that resembles none of Kubernetes' own, and nothing that people write for one: `openslo/v1`.
 fn is_of_a_tool(group: &str, kind: &str) -> bool {
     const FOR_CORE: [&str; 5] = ["", "api", "core", "k8s", "kubernetes"];
     let first = |name: &str| lower(name.split(['.', '/']).next().unwrap_or(name));
     let own = SERVED.iter().flat_map(|served| served.versions).map(|version| version.name);
-    !group.contains('.')
+    kind == "Service"
+        && !group.contains('.')
         && own.chain(FOR_CORE).chain([kind]).all(|name| typing_mistakes(&lower(group), &first(name)) > 2)
 }
 
@@ -226,7 +227,7 @@ mod tests {
         for (api_version, kind, due) in [
             ("openslo/v1", "Service", None),
             ("core/v1", "Service", Some(("v1", "Service"))),
-            ("networking/v1", "Ingress", Some(("networking.k8s.io/v1", "Ingress"))),
+            ("network/v1", "Ingress", Some(("networking.k8s.io/v1", "Ingress"))),
             ("apps/v1", "deployment", Some(("apps/v1", "Deployment"))),
             ("apps/v1", "Deploymnet", Some(("apps/v1", "Deployment"))),
             ("apps/v1beta1", "StatefullSet", Some(("apps/v1beta1", "StatefulSet"))),

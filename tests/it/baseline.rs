@@ -225,7 +225,7 @@ fn writing_for_one_file_keeps_the_entries_of_the_others() {
 }
 
 #[test]
-fn what_was_accepted_in_a_deleted_overlay_is_new_in_another() {
+fn an_overlay_is_followed_when_it_moves_and_not_taken_for_another() {
     let overlay = |pods: u8| {
         format!(
             "resources: [../base]\npatches: [{{target: {{kind: Deployment}}, patch: '- {{op: add, path: /spec/replicas, value: {pods}}}'}}]\n"
@@ -239,7 +239,30 @@ fn what_was_accepted_in_a_deleted_overlay_is_new_in_another() {
     ]);
     let check = [&CHECK[..], &["--select", "single-replica"]].concat();
     run(&folder, &[&check[..], &["--write-baseline"]].concat());
-    fs::remove_dir_all(folder.path().join("eu")).unwrap();
-    fs::write(folder.path().join("us/kustomization.yaml"), overlay(1)).unwrap();
-    assert_eq!(concise(&run(&folder, &check)), ["us/kustomization.yaml: single-replica"]);
+    let below = folder.path().join("k8s");
+    fs::create_dir(&below).unwrap();
+    for name in ["base", "eu", "us"] {
+        fs::rename(folder.path().join(name), below.join(name)).unwrap();
+    }
+    assert_eq!(concise(&run(&folder, &check)), [""; 0]);
+    fs::remove_dir_all(below.join("eu")).unwrap();
+    fs::write(below.join("us/kustomization.yaml"), overlay(1)).unwrap();
+    assert_eq!(concise(&run(&folder, &check)), ["k8s/us/kustomization.yaml: single-replica"]);
+}
+
+#[test]
+fn the_entries_of_a_chart_outlast_a_move_and_a_run_without_helm() {
+    let Some((folder, write)) = crate::charts::begin_chart("web") else { return };
+    write(
+        "web/templates/all.yaml",
+        &format!("{{{{- if true }}}}\n{}\n{{{{- end }}}}\n", DEPLOYMENT.replace("replicas", "replikas")),
+    );
+    fs::create_dir_all(folder.path().join(".git")).unwrap();
+    run(&folder, &["--baseline", "known.json", "--write-baseline"]);
+    run(&folder, &["--baseline", "known.json", "--write-baseline", "--no-render"]);
+    assert!(baseline(&folder).contains("replikas"), "{}", baseline(&folder));
+    fs::rename(folder.path().join("web"), folder.path().join("shop")).unwrap();
+    assert_eq!(concise(&run(&folder, &CHECK)), [""; 0]);
+    run(&folder, &["--baseline", "known.json", "--write-baseline", "shop"]);
+    assert!(!baseline(&folder).contains("web/templates"), "{}", baseline(&folder));
 }

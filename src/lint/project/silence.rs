@@ -83,7 +83,8 @@ pub(super) fn surely_unused<'i>(
 ) -> Vec<&'i Ignore> {
     let open = LazyCell::new(|| {
         let files = project.worlds.map(|worlds| worlds.unjudged(project.files())).unwrap_or_default();
-        files.into_iter().map(folder_of).collect::<BTreeSet<&str>>()
+        let templates = project.files().filter(|file| file.is_template() && project.fate(file.id).is_none());
+        files.into_iter().chain(templates.map(|file| file.source.location())).map(folder_of).collect::<BTreeSet<&str>>()
     });
     unused.retain(|ignore| {
         let is_open = |file: &File| open.contains(folder_of(file.source.location()));

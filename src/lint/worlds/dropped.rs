@@ -33,7 +33,7 @@ fn no_string_for_flux(finding: &mut Finding, metadata: &Metadata) {
         finding.message.push_str("; Flux makes one of it");
         finding.severity = Some(Severity::Info);
     } else if is_among(&metadata.labels) {
-        finding.message.push_str(": Flux applies the object without any of its own labels");
+        finding.message.push_str(": for that Flux leaves out all of the object's own labels");
         finding.help.iter_mut().for_each(|help| help.push_str("; all of them count from then on"));
         finding.severity = Some(finding.severity.map_or(Severity::Warning, |it| it.min(Severity::Warning)));
         finding.repair = None;
