@@ -117,6 +117,11 @@ impl Source {
         self.location.as_deref().unwrap_or(&self.path)
     }
 
+    /// The folder in which its project begins.
+    pub(crate) fn top(&self) -> &str {
+        self.location().get(..self.project).unwrap_or("")
+    }
+
     /// Where the file is in its project.
     pub fn within_project(&self) -> &str {
         self.location().get(self.project..).unwrap_or("").trim_start_matches('/')

@@ -240,7 +240,7 @@ fn releases<'f>(
 /// repositories has several tops.
 fn tops(file: &File) -> Vec<&Path> {
     let source = file.source();
-    let project = Path::new(source.location().get(..source.project).unwrap_or(""));
+    let project = Path::new(source.top());
     let folders = Path::new(source.location()).ancestors().skip(1);
     let mut tops: Vec<&Path> = folders.take_while(|folder| folder.starts_with(project)).collect();
     tops.reverse();

@@ -64,7 +64,7 @@ fn about(workspace: &Workspace, id: SourceId) -> Option<String> {
         return Some("Template: not rendered; that takes a chart, Helm, and a folder that you trust".to_owned());
     }
     let names: Vec<&str> = kustomizations.iter().map(|rendering| rendering.name.as_str()).collect();
-    let project = file.source().location().get(..file.source().project).unwrap_or("");
+    let project = file.source().top();
     let names: Vec<&str> = names.into_iter().map(|name| within(project, name)).collect();
     (!names.is_empty()).then(|| format!("Kustomize: judged as built in {}", listed(&names)))
 }

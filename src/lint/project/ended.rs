@@ -155,7 +155,7 @@ pub(super) fn settle(
     for diagnostic in &mut asked {
         let Some(since) = known.get(location(diagnostic)) else { continue };
         let source = sources.get(diagnostic.finding.span.source);
-        let top = source.and_then(|source| source.location().get(..source.project)).unwrap_or("");
+        let top = source.map_or("", Source::top);
         let has_ended = question.given_up.contains(location(diagnostic))
             || question.has_ended(top.trim_end_matches('/').rsplit('/').next().unwrap_or(""), *since);
         let is_told = || worlds.is_some_and(|worlds| worlds.is_told_to_build(diagnostic.finding.span.source));

@@ -55,7 +55,7 @@ fn is_excerpt(source: &Source, repositories: &Repositories) -> bool {
     const SAYS: [&[&str]; 3] =
         [&["filtered", "redacted", "sanitized", "sanitised"], &["copy of", "mirror of", "snapshot of"], &["private"]];
     let says_so = |line: &str| SAYS.iter().all(|words| words.iter().any(|word| line.contains(word)));
-    let top = source.location().get(..source.project).unwrap_or("").trim_end_matches('/');
+    let top = source.top().trim_end_matches('/');
     repositories.text_of(&format!("{top}/README.md")).is_some_and(|text| text.lines().take(OPENING).any(says_so))
 }
 

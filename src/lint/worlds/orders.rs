@@ -91,7 +91,7 @@ fn folders(file: &File) -> impl Iterator<Item = &Folder> {
 
 /// The folder in which a file's project begins.
 pub(in crate::lint) fn top(file: &File) -> &str {
-    file.source.location().get(..file.source.project).unwrap_or("")
+    file.source.top()
 }
 
 /// The folders in which the projects of some files begin.
