@@ -14,8 +14,21 @@ use crate::cluster::{Command, is_script};
 use crate::lint::Call;
 
 /// Where a folder has documents, scripts and pipelines.
-const PLACES: &[&str] =
-    &["", "scripts", "hack", "docs", "doc", "ci", "make", ".github", ".github/workflows", ".circleci", ".gitlab"];
+const PLACES: &[&str] = &[
+    "",
+    "scripts",
+    "hack",
+    "docs",
+    "doc",
+    "ci",
+    "make",
+    ".github",
+    ".github/workflows",
+    ".circleci",
+    ".gitlab",
+    ".gitea/workflows",
+    ".forgejo/workflows",
+];
 
 /// Those that have such files in folders of their own, too.
 const DEEP: &[&str] = &["docs", "doc", "scripts", "hack"];

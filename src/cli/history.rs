@@ -133,7 +133,8 @@ fn paths(top: &Path, manifests: &[PathBuf]) -> Option<Vec<String>> {
 /// The folder that a manifest is changed in: the whole chart for a template.
 fn folder_of(manifest: &Path) -> Option<&Path> {
     let folder = manifest.parent()?;
-    let chart = folder.parent().filter(|chart| folder.ends_with("templates") && chart.join(CHART).is_file());
+    let mut charts = folder.ancestors().filter(|above| above.ends_with("templates")).filter_map(Path::parent);
+    let chart = charts.find(|chart| chart.join(CHART).is_file());
     Some(chart.unwrap_or(folder))
 }
 
@@ -323,4 +324,16 @@ fn day_of(commit: &[u8]) -> Option<Date> {
     let committer = commit.lines().find_map(|line| line.strip_prefix("committer "))?;
     let seconds = committer.rsplit(' ').nth(1)?;
     seconds.parse().ok().map(Date::from_unix)
+}
+
+#[cfg(test)]
+mod tests {
+    #[test]
+    fn a_template_is_changed_in_its_chart_however_deep_it_lies() {
+        let chart = tempfile::tempdir().unwrap();
+        let template = chart.path().join("templates/web/deployment.yaml");
+        assert_eq!(super::folder_of(&template), template.parent());
+        std::fs::write(chart.path().join(super::CHART), "name: shop\n").unwrap();
+        assert_eq!(super::folder_of(&template), Some(chart.path()));
+    }
 }

@@ -20,7 +20,7 @@ use std::sync::{Arc, OnceLock};
 
 use super::project::reach::Reported;
 use super::project::{Found, Group, RUNS_LAST, Step, run, weigh};
-use super::worlds::orders::{Applier, keep_built, syncs_built};
+use super::worlds::appliers::{Applier, keep_built, syncs_built};
 use super::worlds::world::World;
 use super::worlds::{Worlds, dropped};
 use super::{File, Project, locate};

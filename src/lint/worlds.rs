@@ -1,6 +1,7 @@
 //! What is applied together: which folders are built, what they come to, and which files nothing applies.
 
 mod again;
+pub(super) mod appliers;
 pub(super) mod around;
 mod build;
 mod called;
@@ -31,9 +32,9 @@ use crate::join::Join;
 use crate::model::{Problem, ProblemKind};
 use crate::rule::{Group, Rule};
 use crate::source::{SourceId, Sources};
+use appliers::Applier;
 use around::Surroundings;
 use charts::Charts;
-use orders::Applier;
 use paths::folder_of;
 use pattern::Pattern;
 use world::World;
@@ -196,14 +197,6 @@ impl Worlds {
     pub(super) fn is_beside_flux(&self, world: &World) -> bool {
         let is_below = |folder: &str| leftover::up_from(folder).any(|top| self.by_flux.contains(top));
         !self.by_flux.is_empty() && world.folder.as_deref().is_some_and(|folder| !is_below(folder))
-    }
-
-    /// Whether Flux or Argo CD is told to apply a folder, as one of several: a single order often lies beside a draft.
-    pub(super) fn is_among_delivered(&self, folder: &str) -> bool {
-        const SEVERAL: usize = 3;
-        let Some((delivered, _)) = &self.roots else { return false };
-        let is_told = |above: &str| delivered.iter().any(|told| told == above);
-        delivered.len() >= SEVERAL && (is_told(folder) || folder.strip_suffix("/templates").is_some_and(is_told))
     }
 
     /// Whether there are folders that nobody applies.

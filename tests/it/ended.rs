@@ -166,13 +166,16 @@ fn an_application_is_a_draft_where_others_are_in_use() {
 #[test]
 fn an_application_is_no_draft_where_it_is_the_last_work_or_argo_cd_applies_it() {
     // The day of the last commit, how many folders Argo CD is told to apply, and what is said about the budget.
-    for (last, told, severity) in [(5, 1, "info"), (95, 1, "error"), (5, 3, "error")] {
+    let cases = [(5, 1, "info"), (95, 1, "error"), (5, 3, "error")];
+    for ((last, told, severity), is_built) in cases.into_iter().flat_map(|case| [(case, true), (case, false)]) {
         let folder = tempfile::tempdir().unwrap();
         let here = folder.path();
         git(here, &["init", "--quiet"]);
         let write = |name: &str, text: &str| {
             fs::create_dir_all(here.join(name)).unwrap();
-            fs::write(here.join(name).join("kustomization.yaml"), "resources: [all.yaml]\n").unwrap();
+            if is_built {
+                fs::write(here.join(name).join("kustomization.yaml"), "resources: [all.yaml]\n").unwrap();
+            }
             fs::write(here.join(name).join("all.yaml"), text).unwrap();
         };
         let order = |name: &&str| {
@@ -193,7 +196,7 @@ fn an_application_is_no_draft_where_it_is_the_last_work_or_argo_cd_applies_it() 
         }
         let args = ["--select=pdb-blocks-eviction", "--output-format=concise"];
         let said = String::from_utf8(lameduck(here, &args).output().unwrap().stdout).unwrap();
-        assert!(said.contains(&format!(": {severity}[pdb-blocks-eviction]")), "{last} {told}\n{said}");
+        assert!(said.contains(&format!(": {severity}[pdb-blocks-eviction]")), "{last} {told} {is_built}\n{said}");
     }
 }
 
@@ -247,17 +250,19 @@ fn a_draft_that_its_documents_say_to_build_is_refused_as_ever() {
 
 #[test]
 fn a_block_is_an_error_where_a_pipeline_deploys() {
-    for (command, days, severity) in [
-        ("kubectl apply -f .", 100, "error"),
-        ("kubectl apply -f . --dry-run=client", 100, "info"),
-        ("kubectl apply -f .", 400, "info"),
+    for (pipelines, command, days, severity) in [
+        (".github/workflows", "kubectl apply -f .", 100, "error"),
+        (".gitea/workflows", "kubectl apply -f .", 100, "error"),
+        (".circleci", "kubectl apply -f .", 100, "error"),
+        (".github/workflows", "kubectl apply -f . --dry-run=client", 100, "info"),
+        (".github/workflows", "kubectl apply -f .", 400, "info"),
     ] {
         let folder = tempfile::tempdir().unwrap();
         let here = folder.path();
         git(here, &["init", "--quiet"]);
         git(here, &["commit", "--quiet", "--allow-empty", "--message", "first"]);
-        fs::create_dir_all(here.join(".github/workflows")).unwrap();
-        fs::write(here.join(".github/workflows/ship.yml"), format!("run: {command}\n")).unwrap();
+        fs::create_dir_all(here.join(pipelines)).unwrap();
+        fs::write(here.join(pipelines).join("ship.yml"), format!("run: {command}\n")).unwrap();
         fs::write(here.join("budget.yaml"), BUDGET).unwrap();
         commit(here, days);
         let output = lameduck(here, &["--select=pdb-blocks-eviction", "--output-format=concise"]).output().unwrap();

@@ -148,8 +148,9 @@ impl Repositories {
 
     /// Whether a pipeline above a manifest applies something of the project to a cluster.
     pub(crate) fn deploys(&self, location: &str) -> bool {
+        const PIPELINES: &[&str] = &[".circleci/", ".forgejo/", ".gitea/", ".github/workflows/", ".gitlab"];
         let applies = |Command { file, line }: &Command| {
-            let is_pipeline = file.starts_with(".github/workflows/") || file.starts_with(".gitlab");
+            let is_pipeline = PIPELINES.iter().any(|place| file.starts_with(place));
             let has = |words: [&str; 2]| words.iter().all(|word| line.contains(word));
             is_pipeline
                 && (has(["kubectl", " apply "]) || has(["helm", " upgrade "]))

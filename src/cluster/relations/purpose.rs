@@ -170,7 +170,13 @@ fn is_on_own_machine(name: &str) -> bool {
 /// Whether a project is called as one that teaches: `kubernetes-workshop`, `shop-demo`, `learn-helm`.
 fn teaches(project: &str) -> bool {
     let name = project.to_ascii_lowercase();
-    let parts: Vec<&str> = name.split(|c: char| !c.is_ascii_alphanumeric()).filter(|part| !part.is_empty()).collect();
+    let mut parts: Vec<&str> =
+        name.split(|c: char| !c.is_ascii_alphanumeric()).filter(|part| !part.is_empty()).collect();
+    // Behind a name it is a company or an institute: `acme-labs-gitops`.
+    let mut before_topic = parts.iter().take_while(|part| !TAUGHT.contains(part));
+    if let Some(at @ 1..) = before_topic.position(|part| matches!(*part, "lab" | "labs")) {
+        parts.remove(at);
+    }
     let has = |words: &[&str]| parts.iter().any(|part| words.contains(part));
     parts.len() > 1 && parts.last().is_some_and(|last| OF_SHOWS.contains(last))
         || has(TAUGHT) && (has(OF_SHOWS) || has(OF_TEACHING))
@@ -393,6 +399,9 @@ mod tests {
             ("workshop-booking", Purpose::Use),
             ("learning-platform", Purpose::Use),
             ("demo", Purpose::Use),
+            ("acme-labs-k8s", Purpose::Use),
+            ("my-k8s-lab", Purpose::Lesson),
+            ("lab-k8s", Purpose::Lesson),
             ("k8s-homelab", Purpose::Use),
         ] {
             assert_eq!(purpose(&[project]), due, "{project}");

@@ -11,7 +11,7 @@ use crate::model::has_word_in_colons;
 pub(in crate::lint) const CUT_OUT: &str = "***REMOVED***";
 
 /// Whether a document that is not YAML is a template of some dialect, or a copy from which secrets were cut.
-pub(in crate::lint) fn is_template(document: &str) -> bool {
+pub(crate) fn is_template(document: &str) -> bool {
     ["{{", "{%", "<%", "%{ ", "%{~", "[[- ", "[[ .", CUT_OUT].iter().any(|mark| document.contains(mark))
         || document.lines().any(has_placeholder)
         || emrichen_code(document).is_some()
@@ -162,7 +162,7 @@ fn has_key(document: &str, key: &str) -> bool {
 
 /// `@NAME@`, `%NAME%`, `{NAME}`, `<WRITE A NAME>`, and `APP_IMAGE` or `$APP_LABELS` where a key would be, perhaps with a
 /// default behind it: `APP_IMAGE|-image: app:1-|`; and values that YAML refuses for their marks: `:env:`, `%s`, `%(env)s`,
-/// `@name@`. A line that is all `${...}` or `__name__` stands for a block.
+/// `@name@`, Bazel's `{@//app:push}`. A line that is all `${...}` or `__name__` stands for a block.
 fn has_placeholder(line: &str) -> bool {
     let upper = |text: &str| {
         text.len() > 2
@@ -188,7 +188,7 @@ fn has_placeholder(line: &str) -> bool {
         || value.strip_prefix('@').and_then(|rest| rest.split_once('@')).is_some_and(|(name, _)| !name.contains(' '))
         || value.starts_with("[[") && value.contains("]]") && !value.ends_with(']')
         || is_in(value, "${", "}") && value.contains(" : ")
-        || ["%s", "%d", "%v", "%(", "%{"].iter().any(|mark| value.starts_with(mark));
+        || ["%s", "%d", "%v", "%(", "%{", "{@"].iter().any(|mark| value.starts_with(mark));
     is_request
         || is_alone
         || is_marked
@@ -244,6 +244,7 @@ mod tests {
             "a: b\n[[- if .More ]]\n",
             "image: [[image]]:latest\n",
             "replicas: @replicas@\n",
+            "image: {@//web:push}\n",
             "password: ***REMOVED***\n",
         ] {
             assert!(is_template(template), "{template}");

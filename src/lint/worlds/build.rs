@@ -7,9 +7,10 @@ use std::sync::atomic::Ordering::Relaxed;
 
 use foldhash::HashMap;
 
+use super::appliers::Applier;
 use super::around::{Beyond, Calls, Once, Surroundings, beyond, is_made_elsewhere, is_part_of_a_repository};
 use super::charts::Charts;
-use super::orders::{Applier, has_orders};
+use super::orders::has_orders;
 use super::paths::{Paths, folder_of};
 use super::pattern::Pattern;
 use super::sets::Sets;

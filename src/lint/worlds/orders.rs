@@ -3,18 +3,16 @@
 use std::collections::BTreeSet;
 
 use foldhash::{HashMap, HashSet};
-use globset::{Glob, GlobMatcher};
 
-use super::leftover::{begins_a_cluster, up_from};
+use super::is_below;
+use super::leftover::up_from;
 use super::paths::folder_of;
-use super::pattern::Pattern;
 use super::world::World;
-use super::{Worlds, is_below};
 use crate::cluster::{Purpose, is_to_fill_in};
 use crate::compose::kustomize::{Order, join};
 use crate::compose::roots::{self, Recipes};
 use crate::lint::File;
-use crate::model::{ArgoSync, Body, Delivery, Folder, Kept, Object};
+use crate::model::{Body, Delivery, Folder, Object};
 use crate::source::{SourceId, Span};
 
 /// Folders of what shows how to write something.
@@ -115,7 +113,7 @@ fn folder(file: &File, recipes: &Recipes, path: &str) -> Option<String> {
 }
 
 /// The same where nothing is known of that folder.
-fn applied_folder(file: &File, recipes: &Recipes, path: &str) -> Option<String> {
+pub(super) fn applied_folder(file: &File, recipes: &Recipes, path: &str) -> Option<String> {
     folder(file, recipes, path).or_else(|| join(top(file), path))
 }
 
@@ -193,261 +191,6 @@ fn flux_folders(file: &File, recipes: &Recipes, foreign: &BTreeSet<Span>) -> imp
     let paths = objects.filter_map(delivery).flat_map(|delivery| &delivery.folders).filter_map(|it| it.path.set());
     let paths = paths.filter(|path| !is_top(&path.value) && !foreign.contains(&path.span));
     paths.filter_map(|path| applied_folder(file, recipes, &path.value))
-}
-
-/// Who applies a folder, and what stays as it is in the cluster then.
-pub(in crate::lint) struct Applier {
-    /// The file that says so.
-    order: SourceId,
-    /// Its folder, if that is called as one for what was put aside.
-    aside: Option<String>,
-    target: Target,
-    /// The files of its folder that it leaves out. As with Argo CD, `*` goes into folders.
-    exclude: Option<GlobMatcher>,
-    keeps: Vec<Kept>,
-    patches_pods: bool,
-    /// How, if it is Argo CD.
-    sync: Option<ArgoSync>,
-}
-
-/// The folder of a file that was put aside.
-fn aside(file: &File) -> Option<String> {
-    (Purpose::of(&file.source) == Purpose::Aside).then(|| folder_of(file.source.location()).to_owned())
-}
-
-/// What an order applies.
-pub(in crate::lint) enum Target {
-    /// A folder.
-    Folder(String),
-    /// A folder, and manifests in those below it.
-    Deep(String),
-    /// One of the folders that a path with placeholders may mean.
-    Open(Pattern),
-}
-
-impl Applier {
-    /// Who applies one of the folders that a set of applications leads to.
-    pub(super) fn of_set(file: &File, set: &Object, target: Target) -> Self {
-        let keeps = delivery(set).map(|delivery| delivery.keeps.clone()).unwrap_or_default();
-        let patches_pods = delivery(set).is_some_and(|delivery| delivery.patches_pods);
-        Self {
-            order: file.id,
-            aside: aside(file),
-            target,
-            exclude: None,
-            keeps,
-            patches_pods,
-            sync: delivery(set).and_then(|delivery| delivery.sync.clone()),
-        }
-    }
-
-    /// Those that some files order, and those of sets.
-    pub(in crate::lint) fn all<'f>(
-        files: impl Iterator<Item = &'f File>,
-        recipes: &Recipes,
-        foreign: &BTreeSet<Span>,
-        of_sets: Vec<Self>,
-    ) -> Vec<Self> {
-        let of_file = |file: &'f File| {
-            let deliveries = file.objects.iter().filter_map(delivery);
-            let all = deliveries.flat_map(|delivery| delivery.folders.iter().map(move |folder| (delivery, folder)));
-            all.filter_map(move |(delivery, folder)| {
-                let target = match folder.path.set() {
-                    Some(path) if foreign.contains(&path.span) => return None,
-                    Some(path) => {
-                        let path = applied_folder(file, recipes, &path.value)?;
-                        if folder.is_deep { Target::Deep(path) } else { Target::Folder(path) }
-                    }
-                    None => Target::Open(Pattern::of(file, folder)?),
-                };
-                Some(Self {
-                    order: file.id,
-                    aside: aside(file),
-                    target,
-                    exclude: folder.exclude.known().and_then(|glob| Some(Glob::new(glob).ok()?.compile_matcher())),
-                    keeps: delivery.keeps.clone(),
-                    patches_pods: delivery.patches_pods,
-                    sync: delivery.sync.clone(),
-                })
-            })
-        };
-        files.flat_map(of_file).chain(of_sets).collect()
-    }
-
-    /// All of them; none where all apply in the usual way, so that nobody has to ask about each workload.
-    pub(in crate::lint) fn unless_usual(all: &[Self]) -> &[Self] {
-        let is_special = |sync: &ArgoSync| sync.is_on_server || sync.replaces || !sync.ignores.is_empty();
-        if all.iter().filter_map(|applier| applier.sync.as_ref()).any(is_special) { all } else { &[] }
-    }
-
-    /// Whether it certainly applies a folder.
-    fn builds(&self, folder: &str) -> bool {
-        matches!(&self.target, Target::Folder(own) | Target::Deep(own) if own == folder)
-    }
-
-    /// Whether it certainly applies manifests that are in a folder.
-    fn applies(&self, folder: &str) -> bool {
-        self.builds(folder) || matches!(&self.target, Target::Deep(own) if is_below(folder, own))
-    }
-
-    /// Whether it may be that it applies a folder.
-    fn may_apply(&self, folder: &str) -> bool {
-        matches!(&self.target, Target::Open(pattern) if pattern.may_mean(folder))
-    }
-
-    /// The same of a folder, or one above it.
-    fn may_lead_to(&self, folder: &str) -> bool {
-        up_from(folder).any(|above| self.builds(above) || self.may_apply(above))
-    }
-
-    fn keeps(&self, object: &Object) -> bool {
-        self.keeps.iter().any(|kept| kept.has(object))
-    }
-}
-
-/// What orders patch whose patches are in no build.
-pub(in crate::lint) struct Patched<'w> {
-    /// What kustomizations are made of.
-    parts: HashSet<&'w str>,
-    /// Folders without one.
-    plain: Vec<&'w str>,
-}
-
-impl Patched<'_> {
-    /// Whether a file belongs to that.
-    pub(in crate::lint) fn has(&self, location: &str) -> bool {
-        self.parts.contains(location) || self.plain.iter().any(|folder| is_below(location, folder))
-    }
-}
-
-impl Worlds {
-    /// Whether all who apply the folder of a file leave it out.
-    pub(in crate::lint) fn is_excluded(&self, location: &str) -> bool {
-        let leaves_out = |applier: &Applier| match (&applier.target, &applier.exclude) {
-            (Target::Folder(folder) | Target::Deep(folder), Some(glob)) => {
-                location.strip_prefix(folder).is_some_and(|path| glob.is_match(path.trim_start_matches('/')))
-            }
-            _ => false,
-        };
-        let folder = folder_of(location);
-        let all = || self.appliers.iter().filter(|applier| applier.applies(folder) || applier.may_apply(folder));
-        self.appliers.iter().any(|it| leaves_out(it) && it.applies(folder)) && all().all(leaves_out)
-    }
-
-    /// Whether only applications of Argo CD that were put aside lead to a folder, while others are in force.
-    pub(in crate::lint) fn is_retired(&self, folder: &str) -> bool {
-        let in_force = || self.appliers.iter().filter(|it| it.aside.is_none());
-        let is_reached = |folder: &str| in_force().any(|it| it.may_lead_to(folder));
-        let mut own = self.appliers.iter().filter(|it| it.sync.is_some() && it.applies(folder));
-        own.any(|it| it.aside.as_deref().is_some_and(|aside| !is_reached(aside)))
-            && in_force().next().is_some()
-            && !is_reached(folder)
-    }
-
-    /// Whether all who apply a folder have `directory.recurse`, with which Argo CD builds no kustomization.
-    /// Source: argo-cd `pkg/apis/application/v1alpha1/types.go`, `ExplicitType`.
-    pub(super) fn is_read_as_files(&self, folder: &str) -> bool {
-        let mut all = self.appliers.iter().filter(|it| it.builds(folder) || it.may_apply(folder)).peekable();
-        all.peek().is_some()
-            && !self.is_written_for_flux(folder)
-            && all.all(|it| it.sync.is_some() && matches!(it.target, Target::Deep(_)))
-    }
-
-    /// Whether Argo CD is told to apply other things in place of a plain file that no order may lead to: a chart with one
-    /// of its workloads, or many folders around it.
-    pub(in crate::lint) fn passes_over(&self, file: &File) -> bool {
-        const MANY: usize = 10;
-        let folder = folder_of(file.source.location());
-        let is_plain = self.fate(file.id).is_none()
-            && file.objects.iter().any(Object::is_analysed)
-            && !self.recipes.contains_key(folder);
-        if !is_plain
-            || self.appliers.is_empty()
-            || folder == top(file)
-            || begins_a_cluster(folder)
-            || self.appliers.iter().any(|it| it.may_lead_to(folder))
-        {
-            return false;
-        }
-        let is_twin = |built: &Object| {
-            let is_it = |own: &Object| own.kind.value == built.kind.value && own.name() == built.name();
-            matches!(built.body, Body::Workload(_)) && !built.name().is_empty() && file.objects.iter().any(is_it)
-        };
-        let mut charts = self.built().filter(|it| it.rendering.is_chart && it.file.objects.iter().any(is_twin));
-        let around = up_from(folder).take_while(|above| *above != top(file)).last().unwrap_or(folder);
-        let is_around =
-            |it: &&Applier| matches!(&it.target, Target::Folder(own) | Target::Deep(own) if is_below(own, around));
-        let of_argo_cd = || self.appliers.iter().filter(|it| it.sync.is_some());
-        of_argo_cd().filter(is_around).nth(MANY - 1).is_some()
-            || charts.any(|chart| of_argo_cd().any(|it| chart.rendering.orders.contains(&it.order)))
-    }
-
-    /// What orders patch in a way that is not built: a folder is built once, with its order if there is one, and only where
-    /// it has a kustomization.
-    pub(in crate::lint) fn patched_unseen(&self) -> Patched<'_> {
-        let mut by_folder: HashMap<&str, Vec<&Applier>> = HashMap::default();
-        for applier in &self.appliers {
-            if let Target::Folder(folder) | Target::Deep(folder) = &applier.target {
-                by_folder.entry(folder).or_default().push(applier);
-            }
-        }
-        for world in self.built() {
-            let Some(folder) = world.folder.as_deref() else { continue };
-            let is_in_it =
-                |all: &Vec<&Applier>| matches!(all[..], [only] if world.rendering.orders.contains(&only.order));
-            if by_folder.get(folder).is_some_and(is_in_it) {
-                by_folder.remove(folder);
-            }
-        }
-        let unseen = by_folder.into_iter().filter(|(_, all)| all.iter().any(|it| it.patches_pods)).map(|it| it.0);
-        let (built, plain): (Vec<&str>, Vec<&str>) = unseen.partition(|folder| self.recipes.contains_key(*folder));
-        Patched { parts: roots::parts_of_all(&self.recipes, built), plain }
-    }
-}
-
-/// Whether an object keeps its number of replicas, whoever applies the folder that it is written in.
-pub(in crate::lint) fn keep_written(appliers: &[Applier], folder: &str, object: &Object) -> bool {
-    keep(appliers.iter().filter(|applier| applier.applies(folder)), object)
-        .unwrap_or_else(|| may_keep(appliers, folder, object))
-}
-
-/// Whether an object of something built does.
-pub(in crate::lint) fn keep_built(appliers: &[Applier], world: &World, object: &Object) -> bool {
-    let orders = &world.rendering.orders;
-    match &world.folder {
-        Some(folder) => keep(appliers.iter().filter(|applier| applier.builds(folder)), object)
-            .unwrap_or_else(|| may_keep(appliers, folder, object)),
-        None if orders.is_empty() => false,
-        None => orders
-            .iter()
-            .all(|order| keep(appliers.iter().filter(|applier| applier.order == *order), object).unwrap_or(false)),
-    }
-}
-
-/// How Argo CD is told to apply the manifests of a folder, where it certainly is.
-pub(in crate::lint) fn syncs_written(appliers: &[Applier], folder: &str) -> Vec<ArgoSync> {
-    appliers.iter().filter(|applier| applier.applies(folder)).filter_map(|applier| applier.sync.clone()).collect()
-}
-
-/// The same for something built.
-pub(in crate::lint) fn syncs_built(appliers: &[Applier], world: &World) -> Vec<ArgoSync> {
-    let applies = |applier: &&Applier| match &world.folder {
-        Some(folder) => applier.builds(folder),
-        None => world.rendering.orders.contains(&applier.order),
-    };
-    appliers.iter().filter(applies).filter_map(|applier| applier.sync.clone()).collect()
-}
-
-/// Whether all of some orders keep the number of replicas of an object; `None` where there are none.
-fn keep<'s>(appliers: impl Iterator<Item = &'s Applier>, object: &Object) -> Option<bool> {
-    let mut appliers = appliers.peekable();
-    appliers.peek()?;
-    Some(appliers.all(|applier| applier.keeps(object)))
-}
-
-/// Whether an order that may mean a folder keeps it: who has thought of the number has thought of these objects.
-fn may_keep(appliers: &[Applier], folder: &str, object: &Object) -> bool {
-    appliers.iter().any(|applier| applier.may_apply(folder) && applier.keeps(object))
 }
 
 /// The orders that change what they apply, by its folder. `delivered` has each folder as often as somebody applies it.

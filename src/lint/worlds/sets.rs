@@ -2,7 +2,8 @@
 
 use std::cell::Cell;
 
-use super::orders::{Applier, Target, top};
+use super::appliers::{Applier, Target};
+use super::orders::top;
 use super::pattern::Pattern;
 use crate::compose::helm::{Repository, releases};
 use crate::compose::roots::Recipes;
