@@ -101,11 +101,16 @@ pub const NEWER: &str = "take this file from a newer release of what it came wit
 const NO_POLICY: &str = "remove it, and label the Namespace with `pod-security.kubernetes.io/warn: baseline`; `enforce` \
                          that level once nothing warns";
 
+/// How a definition of today differs. Unlike before, what its schema does not name is dropped from each object.
+const NEW_DEFINITION: &str = "generate it again for `apiextensions.k8s.io/v1`, where each of `versions` has its own `schema`, \
+                              `subresources` and columns; objects lose what the schema leaves out, unless it has \
+                              `x-kubernetes-preserve-unknown-fields: true`";
+
 /// Source: <https://kubernetes.io/docs/reference/using-api/deprecation-guide/>
 #[rustfmt::skip]
 const GONE: &[Gone] = &[
     gone("rbac.authorization.k8s.io/v1beta1", &["Role", "RoleBinding", "ClusterRole", "ClusterRoleBinding"], 22, "write `apiVersion: rbac.authorization.k8s.io/v1`"),
-    gone("apiextensions.k8s.io/v1beta1", &["CustomResourceDefinition"], 22, "write `apiVersion: apiextensions.k8s.io/v1`, with a `schema` for each of `versions`"),
+    gone("apiextensions.k8s.io/v1beta1", &["CustomResourceDefinition"], 22, NEW_DEFINITION),
     gone("policy/v1beta1", &["PodSecurityPolicy"], 25, NO_POLICY),
     gone("extensions/v1beta1", &["PodSecurityPolicy"], 16, NO_POLICY),
     gone("extensions/v1beta1", &["NetworkPolicy"], 16, "write `apiVersion: networking.k8s.io/v1`"),

@@ -43,7 +43,10 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
             if waits { format!("sh, -c, \"sleep {delay}; /wait-shutdown\"") } else { "/wait-shutdown".to_owned() };
         let hook = format!("`lifecycle: {{preStop: {{exec: {{command: [{command}]}}}}}}`");
         let elsewhere = cluster.leave_spot(container.workload, least - 1).filter(|_| short);
-        let repair = if elsewhere.is_none() { repair(cluster, container, short, lacks, closes) } else { None };
+        // To wait only helps where something sends the requests elsewhere meanwhile.
+        let waits_in_vain = !short && !lacks && cluster.is_reached_by_node(container.workload);
+        let repair =
+            if elsewhere.is_none() && !waits_in_vain { repair(cluster, container, short, lacks, closes) } else { None };
         let flag = format!("`{GRACE_FLAG}` to its arguments");
         let help = elsewhere.unwrap_or_else(|| match (short, lacks) {
             (true, true) if waits => format!("set `terminationGracePeriodSeconds: 300`, and write {hook}"),
@@ -78,8 +81,6 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
                 finding.because(container.image.place().unwrap_or_else(|| container.title()), "the ingress controller");
         }
         finding.timeline = cluster.timeline(container);
-        // To wait only helps where something sends the requests elsewhere meanwhile.
-        let waits_in_vain = !short && !lacks && cluster.is_reached_by_node(container.workload);
         // Behind a delay the kubelet sends the SIGTERM that `/wait-shutdown` would.
         out.push(if waits_in_vain || !short && delay >= cluster.thresholds().minimum_delay.unsigned_abs() {
             finding.severity(Severity::Info)

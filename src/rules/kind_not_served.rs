@@ -106,7 +106,9 @@ fn changes(object: &Object, api_version: &str) -> Cow<'static, str> {
     }
     let by_default = matches!(&object.body, Body::Webhooks(all) if all.iter().any(|it| it.failure_policy.is_absent()));
     let changes = match (object.kind.value.as_str(), api_version) {
-        ("HorizontalPodAutoscaler", "autoscaling/v2beta1") => ", with a `target` in each metric",
+        ("HorizontalPodAutoscaler", "autoscaling/v2beta1") => {
+            ", with a `target` in each metric, and `metric: {name: …}` for a `metricName`"
+        }
         (_, "admissionregistration.k8s.io/v1beta1") if by_default => {
             ", with `sideEffects`, `admissionReviewVersions` and a `failurePolicy` for each webhook: its default was `Ignore`, and is `Fail`"
         }

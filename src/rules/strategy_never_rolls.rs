@@ -11,9 +11,10 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         }
         let is_alone = cluster.may_run_twice(workload).obstacle().is_some_and(|obstacle| obstacle.harms());
         let strategy = if is_alone { " and `strategy: {type: Recreate}`" } else { "" };
-        // A Deployment takes a ReplicaSet of its labels over, and no other kind.
+        // A Deployment takes a ReplicaSet over that has the labels of its pods itself, and no other kind.
         let old = match workload.kind {
-            WorkloadKind::ReplicaSet => "",
+            WorkloadKind::ReplicaSet if is_alone => "; delete the ReplicaSet first",
+            WorkloadKind::ReplicaSet => "; then delete the ReplicaSet, if it keeps its pods",
             _ if is_alone => ", and its pods' labels as `selector.matchLabels`; delete the old controller first",
             _ => ", and its pods' labels as `selector.matchLabels`; then delete the old controller",
         };

@@ -34,7 +34,7 @@ impl Cluster<'_> {
     }
 
     /// The applications of a workload; all of the project where it is not known which have it.
-    fn syncs_of(&self, workload: WorkloadRef<'_>) -> &[ArgoSync] {
+    pub(in crate::cluster) fn syncs_of(&self, workload: WorkloadRef<'_>) -> &[ArgoSync] {
         self.own_syncs.get(&workload.id).unwrap_or(&self.owner.syncs)
     }
 

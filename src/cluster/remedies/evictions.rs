@@ -54,7 +54,7 @@ impl Cluster<'_> {
                     Some(_) if self.most_replicas(workload).is_some_and(|(most, _)| most > 1) => "",
                     Some(_) => ", if several may run at once",
                 };
-                format!("write {amount}, or {more} for {}{unless}", workload.title())
+                format!("write {amount}, or {more} for {}{unless}{}", workload.title(), self.room_in_quota(workload))
             }
             None if numbers.expected == 1 => format!("write {amount}, which never blocks, and lets the only pod go"),
             None => format!("write {amount}, which never blocks"),
@@ -198,15 +198,16 @@ impl Cluster<'_> {
         }
     }
 
+    /// What to mind before a workload gets more pods, behind other advice; or nothing.
+    fn room_in_quota(&self, workload: WorkloadRef<'_>) -> &'static str {
+        if self.is_under_quota(workload) { "; its ResourceQuota needs room for them, and for one more" } else { "" }
+    }
+
     /// How many pods to ask for so that one may go, and to guard them unless a budget does.
     pub fn several_advice(&self, workload: WorkloadRef<'_>) -> String {
         let is_guarded = self.budgets_of(workload).next().is_some();
         let guard = if is_guarded { "" } else { ", and guard them with a PodDisruptionBudget" };
-        let room = if self.is_under_quota(workload) {
-            "; its ResourceQuota needs room for them, and for one more"
-        } else {
-            ""
-        };
+        let room = self.room_in_quota(workload);
         format!("{}{guard}{room}", at_least(self.replicas_of(workload).floor, self.fewest_to_lose_one(workload)))
     }
 

@@ -22,7 +22,10 @@ impl Cluster<'_> {
                 service.title(),
                 written(wanted)
             ),
-            None => format!("write `{key}: {}` in both: `selector` and the labels in `template`", written(value)),
+            None => format!(
+                "write `{key}: {}` in both: `selector` and the labels in `template`; what exists already has to keep its selector",
+                written(value)
+            ),
         }
     }
 }

@@ -39,7 +39,9 @@ impl Cluster<'_> {
     /// What pods may wait for once strict spreading counts them.
     pub fn wait_once_spread(&self, workload: WorkloadRef<'_>) -> Option<String> {
         if self.template_of(workload).is_some_and(|it| !it.spec.affinity.anti_required.is_empty()) {
-            Some("each pod then waits until it can be apart from all others".to_owned())
+            let keeps_all = self.rollouts_of(workload).any(|it| it.replicas > 1 && it.unavailable == 0);
+            let update = if keeps_all { ", and an update needs a place more, or `maxUnavailable: 1`" } else { "" };
+            Some(format!("each pod then waits until it can be apart from all others{update}"))
         } else if self.counts_on_domains(workload) {
             Some("pods then wait where there are fewer zones or nodes than `minDomains`".to_owned())
         } else {

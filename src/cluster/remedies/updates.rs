@@ -11,6 +11,8 @@ const ONE_LESS: &str = "set `maxSurge: 0` and `maxUnavailable: 1`";
 const SO_ALONE: &str = ", so that no two of its pods run at once";
 /// What it costs a DaemonSet.
 const GAP_ON_NODES: &str = ": each node is without its pod for a moment";
+/// What is left to say where the old pod has to go first.
+const NO_PLACE: &str = "leave it, as long as its anti-affinity and its choice of nodes leave no place for a second pod";
 
 impl Cluster<'_> {
     /// How an update goes on that waits for a port of a node.
@@ -82,15 +84,16 @@ impl Cluster<'_> {
         if pods == 1 && self.may_run_twice(workload).obstacle().is_some() {
             return self.stop_first_advice(workload, SO_ALONE);
         }
-        let rolls = !self.strategy_of(workload).keeps_old_pods();
-        let one_less = (pods >= 2 && rolls).then(|| "set `maxUnavailable: 1` and `maxSurge: 0`".to_owned());
-        let by_revision = self.revision_key(workload).map(|key| format!("add `matchLabelKeys: [{key}]` to the term"));
-        let ways: Vec<String> = one_less.into_iter().chain(by_revision).collect();
-        if ways.is_empty() {
-            "move the term to `preferredDuringSchedulingIgnoredDuringExecution`".to_owned()
-        } else {
-            ways.join(", or ")
+        let change = match self.revision_key(workload) {
+            Some(key) => format!("add `matchLabelKeys: [{key}]` to the term"),
+            None => "move the term to `preferredDuringSchedulingIgnoredDuringExecution`".to_owned(),
+        };
+        // The term of a running pod keeps new ones away, whatever theirs says.
+        if self.strategy_of(workload).keeps_old_pods() {
+            return format!("{change}; for that one update the old pods have to be deleted, as they keep theirs");
         }
+        let gap = if pods == 1 { ", which brings a gap" } else { "" };
+        format!("set `maxUnavailable: 1` and `maxSurge: 0`{gap}; to need that for one update only, {change}")
     }
 
     /// How a Deployment stops its old pods before new ones start, between other words.
@@ -103,9 +106,18 @@ impl Cluster<'_> {
         // them.
         let is_all_written =
             rolling.is_some_and(|rolling| !rolling.max_surge.is_absent() && !rolling.max_unavailable.is_absent());
-        let who = match self.server_side_applier(workload).filter(|_| is_deployment && !is_all_written) {
+        if !is_deployment || is_all_written {
+            return advice;
+        }
+        let who = match self.server_side_applier(workload) {
             Some(ServerSideApplier::Flux) => "Flux",
             Some(ServerSideApplier::ArgoCd { .. }) => "with `ServerSideApply=true`, Argo CD",
+            // The name of the release, and so that of the object, is not known.
+            None if self.is_of_chart(workload.object) && self.syncs_of(workload).is_empty() => {
+                return format!(
+                    "{advice}; where Helm 4 has installed it, `kubectl patch` has to set the type first, with `rollingUpdate: null`"
+                );
+            }
             None => return advice,
         };
         let (kubectl, resource) = (kubectl(workload.object), resource(workload.object));
@@ -155,7 +167,7 @@ impl Cluster<'_> {
             // With the old pod gone, the new one would still wait for the node of the other.
             let beside = |(claim, other): (&str, WorkloadRef<'_>)| {
                 format!(
-                    "{} mounts `{claim}`, too, so that `Recreate` would not free it: keep both on one node by a required `podAffinity` to a label that the pods of both have, move the files to a `ReadWriteMany` claim, or, if they share none, give each a claim of its own",
+                    "{} mounts `{claim}`, too, so that `Recreate` would not free it: move the files to a `ReadWriteMany` claim, or, if they share none, give each a claim of its own; a required `podAffinity` to a label of both keeps them on one node, but after a drain they may wait five minutes for it",
                     other.title()
                 )
             };
@@ -208,6 +220,7 @@ impl Cluster<'_> {
         let one_by_one = || format!("write `type: {rolling}` and {ONE_LESS}, if two versions may run side by side");
         let obstacle = self.may_run_twice(workload).obstacle();
         match obstacle.filter(|obstacle| !matches!(obstacle.need, Need::Turn)) {
+            _ if self.places_for(workload) == Some(1) => NO_PLACE.to_owned(),
             Some(obstacle) if obstacle.is_of_each_pod() && is_several => one_by_one(),
             None if is_several && is_tight() => one_by_one(),
             Some(obstacle) if is_several => format!("{}, write `type: {rolling}`", obstacle.condition()),
@@ -286,6 +299,7 @@ impl Cluster<'_> {
             (words, repair)
         };
         match self.may_run_twice(workload).obstacle() {
+            _ if alone && self.places_for(workload) == Some(1) => (NO_PLACE.to_owned(), None),
             // The update would wait for a second one to be Ready.
             _ if !alone && self.may_have_one_ready(workload) => {
                 ("set `maxUnavailable: 1`, if pods that do not lead get Ready, too".to_owned(), None)

@@ -179,6 +179,8 @@ impl Cluster<'_> {
         let may_harm = match key.as_str() {
             _ if self.is_unchangeable(workload.subject()) && self.stalls_delivery(workload.subject()) => true,
             "replicas" => self.obstacles(workload).iter().any(|it| matches!(it.need, Need::Folder(_))),
+            // A volume without a source is an `emptyDir`, and has all that was written so far.
+            "hostPath" | "persistentVolumeClaim" => workload.is_long_running(),
             "lifecycle" | "postStart" | "preStop" => {
                 repair.applicability != Applicability::Safe && self.has_data(workload)
             }

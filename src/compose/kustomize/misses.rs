@@ -4,7 +4,7 @@ use super::format::{self, field, help, refused};
 use super::merge::Merge;
 use super::object::Object;
 use super::operations;
-use super::patches::{FINDS_NO, Patch};
+use super::patches::{FINDS_NO, How, Patch};
 use super::select::Selector;
 use crate::compose::value::{Node, Value};
 use crate::model::{Problem, ProblemKind};
@@ -25,7 +25,7 @@ impl Merge<'_> {
         target: &Node<'_>,
         selector: &Selector,
         patch: &Patch<'s>,
-        all: &[Node<'s>],
+        how: &How<'_, 's>,
     ) {
         let said = |name| format::text(target, name).unwrap_or("");
         let (kind, name) = (said("kind"), said("name"));
@@ -57,7 +57,10 @@ impl Merge<'_> {
         let is_of_kind = |object: &&Object<'_>| kind.is_empty() || object.kind() == kind;
         let alike = objects.iter().filter(is_of_kind).find(|object| object.is_or_was(name));
         let near = || {
-            let near = near::nearest_object(name, objects.iter().filter(is_of_kind).map(Object::name))?;
+            let names = || objects.iter().filter(is_of_kind).map(Object::name);
+            let [prefix, suffix] = how.affixes;
+            let bare = name.strip_prefix(prefix).and_then(|rest| rest.strip_suffix(suffix));
+            let near = names().find(|it| Some(*it) == bare).or_else(|| near::nearest_object(name, names()))?;
             let mut meant = objects.iter().filter(is_of_kind).filter(|object| object.name() == near);
             meant.any(|object| fits(object, patch)).then_some(near)
         };
@@ -93,7 +96,7 @@ impl Merge<'_> {
                             );
                             help(Problem { related, ..problem }, step)
                         }
-                        None if all.iter().any(|item| is_for(item, near)) => {
+                        None if how.all.iter().any(|item| is_for(item, near)) => {
                             let step = format!("remove the patch: `{near}` comes nearest, and has one of its own");
                             let is_slip = strsim::osa_distance(name, near) <= 1;
                             let kind = if is_slip || is_missing() { problem.kind } else { ProblemKind::LeftOver };

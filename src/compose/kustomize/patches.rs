@@ -91,6 +91,8 @@ pub(super) struct How<'n, 's> {
     pub(super) may_miss: bool,
     /// The items beside it, itself included.
     pub(super) all: &'n [Node<'s>],
+    /// What its kustomization puts before and behind all names, once it is applied.
+    pub(super) affixes: [&'n str; 2],
 }
 
 /// Applies a patch to the objects that it means.
@@ -120,7 +122,7 @@ pub(super) fn apply<'s>(objects: &mut Vec<Object<'s>>, patch: &Patch<'s>, how: &
             for piece in pieces {
                 let piece = &with_texts(piece, merge.problems);
                 if !how.may_miss && merge.directive(piece) != Directive::Delete {
-                    merge.miss(objects, target, &selector, patch, how.all);
+                    merge.miss(objects, target, &selector, patch, how);
                 }
                 // From the last one on, for one that is deleted moves those behind it.
                 for index in (0..objects.len()).rev() {
@@ -134,7 +136,7 @@ pub(super) fn apply<'s>(objects: &mut Vec<Object<'s>>, patch: &Patch<'s>, how: &
             let Some(selector) = Selector::new(target, merge.problems) else { return };
             let removes = |operation: &Node<'_>| operation.get("op").and_then(Node::as_str) == Some("remove");
             if !how.may_miss && !operations.items().iter().all(removes) {
-                merge.miss(objects, target, &selector, patch, how.all);
+                merge.miss(objects, target, &selector, patch, how);
             }
             for object in objects.iter_mut().filter(|object| selector.selects(object)) {
                 operate(object, operations, how, merge);

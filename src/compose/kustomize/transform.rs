@@ -28,6 +28,7 @@ impl<'s> Kustomize<'s> {
         }
         let may_miss = text(root, "kind") == Some("Component");
         let all = items(root, "patches");
+        let affixes = ["namePrefix", "nameSuffix"].map(|name| text(root, name).unwrap_or(""));
         for item in all {
             // Whoever orders a build may add some.
             let input = self.input(item.place.source).unwrap_or(input);
@@ -37,7 +38,16 @@ impl<'s> Kustomize<'s> {
                 patches::apply(
                     objects,
                     &patch,
-                    &How { target, options, place: item.place, has_texts: false, remembers: true, may_miss, all },
+                    &How {
+                        target,
+                        options,
+                        place: item.place,
+                        has_texts: false,
+                        remembers: true,
+                        may_miss,
+                        all,
+                        affixes,
+                    },
                     &mut merge,
                 );
             }
@@ -83,6 +93,7 @@ impl<'s> Kustomize<'s> {
                     remembers: false,
                     may_miss,
                     all,
+                    affixes: [""; 2],
                 };
                 patches::apply(objects, &patch, &how, &mut merge);
             }
@@ -135,6 +146,7 @@ impl<'s> Kustomize<'s> {
             remembers: true,
             may_miss: false,
             all: &[],
+            affixes: [""; 2],
         };
         patches::apply(objects, &patch, &how, &mut merge);
         !matches!(&patch, Patch::Merge(pieces) if pieces.is_empty())

@@ -100,7 +100,16 @@ pub(super) fn transform<'s>(
                 patches::apply(
                     objects,
                     &patch,
-                    &How { target, options, place, has_texts: false, remembers: true, may_miss: true, all: &[] },
+                    &How {
+                        target,
+                        options,
+                        place,
+                        has_texts: false,
+                        remembers: true,
+                        may_miss: true,
+                        all: &[],
+                        affixes: [""; 2],
+                    },
                     &mut merge,
                 );
             }

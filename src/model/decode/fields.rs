@@ -1,5 +1,6 @@
 //! The fields of one mapping, each read by its name.
 
+use super::wording::Wording;
 use super::{At, Reader, Schema};
 use crate::model::field::{Amount, Field, Labels, Spanned};
 use crate::model::fields::Mapping;
@@ -46,6 +47,15 @@ impl<'r, 't> Fields<'r, 't> {
 
     pub(in crate::model) fn amount(&self, name: &str) -> Field<Amount> {
         self.read(name, Reader::amount)
+    }
+
+    /// The `name` of a port that may have a `number` instead. A name has to have a letter, so quotes would not help.
+    pub(in crate::model) fn name_of_port(&self) -> Field<String> {
+        let Some(at) = self.get("name").filter(|at| matches!(at.node.value(), Value::Int(_))) else {
+            return self.text("name");
+        };
+        self.reader.wrong(at, "a string", Wording::only(format!("write `number: {}`", at.node.text())));
+        Field::Unknown(at.place())
     }
 
     pub(in crate::model) fn port(&self, name: &str) -> Field<PortRef> {

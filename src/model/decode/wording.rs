@@ -30,7 +30,7 @@ pub(super) struct Wording {
 }
 
 impl Wording {
-    fn only(help: impl Into<String>) -> Self {
+    pub(super) fn only(help: impl Into<String>) -> Self {
         Self { help: help.into(), value: None, guessed: false }
     }
 

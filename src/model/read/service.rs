@@ -76,7 +76,7 @@ fn ingress_backend(fields: &Fields<'_, '_>) -> Option<Backend> {
         return Some(Backend { port: fields.port("servicePort"), ..backend(fields.text("serviceName"), None)? });
     };
     let port = service.fields("port", &INGRESS_PORT);
-    let port = port.map_or(Field::Absent, |port| match (port.int("number"), port.text("name")) {
+    let port = port.map_or(Field::Absent, |port| match (port.int("number"), port.name_of_port()) {
         (Field::Set(number), _) => Field::Set(number.map(PortRef::Number)),
         (_, Field::Set(name)) => Field::Set(name.map(PortRef::Name)),
         _ => Field::Absent,
