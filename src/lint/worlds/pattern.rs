@@ -31,7 +31,16 @@ impl Pattern {
     pub(in crate::lint) fn new(top: &str, path: &str) -> Self {
         let path = path.trim_start_matches("./").trim_matches('/');
         let begins = path.split(['$', '{', '<', '%', '@']).next().unwrap_or("");
-        let ends = path.rsplit(['}', '>', '%', '@']).next().filter(|ends| ends.len() < path.len()).unwrap_or("");
+        let ends = path.rsplit(['}', '>', '%', '@']).next().unwrap_or(path);
+        let ends = match ends.rsplit_once('$') {
+            // `$ROOT/apps` and `$(ROOT)/apps`
+            Some((_, rest)) => rest.trim_start_matches(|it| it != '/'),
+            None if ends.len() < path.len() => ends,
+            None => "",
+        };
+        // From a folder that is not known, `..` leads to another such one.
+        let ends =
+            if ends.ends_with('.') { "" } else { ends.rfind("./").and_then(|at| ends.get(at + 1..)).unwrap_or(ends) };
         Self {
             begins: if top.is_empty() { begins.to_owned() } else { format!("{top}/{begins}") },
             ends: ends.to_owned(),
@@ -66,5 +75,19 @@ mod tests {
         assert!(Pattern::new("", "apps/{{ name }}").may_mean("apps/api"));
         assert!(!Pattern::new("", "apps/{{ name }}").may_mean("jobs/api"));
         assert!(Pattern::new("", "${FOLDER}").may_mean("apps/api"));
+    }
+
+    #[test]
+    fn a_variable_ends_however_it_is_written() {
+        for (path, means_web) in [
+            ("$ROOT/apps/api", false),
+            ("$(ROOT)/apps/api/", false),
+            ("${HERE}/../apps/api", false),
+            ("${ROOT}/apps/$APP", true),
+            ("$HERE/..", true),
+        ] {
+            let means = ["/repo/apps/api", "/repo/apps/web"].map(|it| Pattern::new("", path).may_mean(it));
+            assert_eq!(means, [true, means_web], "{path}");
+        }
     }
 }
