@@ -18,8 +18,12 @@ pub(crate) const OF_THE_PODS: &str = "what the pods have";
 /// What takes pods out of a selector, unless a kustomization overwrites it.
 pub(crate) const OWN_VALUE: &str = "a value of their own";
 
-/// How a StatefulSet is created anew: under another name it would get other claims, which are empty.
+/// How a workload is created anew and keeps its pods. Under another name Helm would delete these at once, and a StatefulSet
+/// would get other claims, which are empty.
 pub(crate) const IN_PLACE: &str = ", under the same name, after `kubectl delete --cascade=orphan`";
+
+/// When to change a Service for what its pods have yet to get.
+pub(crate) const IN_TWO_STEPS: &str = "; roll the pods out first, or the Service has no endpoints until they are Ready";
 
 /// `1 replica`, `3 replicas`
 pub(crate) fn count(number: impl Copy + Display + PartialEq + From<u8>, noun: &str) -> String {

@@ -10,9 +10,11 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         }
         let node = cluster.nodes_of([pod].into_iter()).pop().unwrap_or_else(|| "its node".to_owned());
         let step = match cluster.may_run_twice(pod).obstacle() {
-            None => "put its spec into the template of a Deployment",
+            None => "put its spec into the template of a Deployment, and delete the Pod once that runs",
             // By default an update starts the new pod first.
-            Some(_) => "put its spec into the template of a Deployment with `strategy: {type: Recreate}`",
+            Some(_) => {
+                "put its spec into the template of a Deployment with `strategy: {type: Recreate}`; delete the Pod first, which an apply leaves running"
+            }
         };
         let mut finding = Finding::at(
             pod.object.title(),

@@ -21,13 +21,7 @@ fn finding(workload: WorkloadRef<'_>, first: &ReleaseLabel<'_>, all: &[ReleaseLa
     let finding = Finding::at(first.place, message)
         .label("changes with a release")
         .help(if all.iter().all(|label| label.dispensable) {
-            let kind = &workload.object.kind.value;
-            let later = if workload.is_stateful() {
-                format!("create it anew{IN_PLACE}")
-            } else {
-                format!("create a new {kind} beside it")
-            };
-            format!("remove {written} before the first deployment; later, {later}")
+            format!("remove {written} before the first deployment; later, create it anew{IN_PLACE}")
         } else {
             "select by a label that stays, such as `app.kubernetes.io/name`".to_owned()
         })

@@ -2,7 +2,7 @@ use crate::cluster::{Cluster, Strangeness};
 use crate::finding::{Finding, Severity};
 use crate::model::{PortRef, Selector};
 use crate::repair::Repair;
-use crate::words::OWN_VALUE;
+use crate::words::{IN_TWO_STEPS, OWN_VALUE};
 
 pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
     for service in cluster.services() {
@@ -27,6 +27,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
                 format!("{title} also sends the traffic of {rightful} to {other}, which does not declare port {port}"),
             ),
             // Pods without the name get none of the port's traffic.
+            (Strangeness::NoPort, PortRef::Name(_)) if cluster.answers_another_port(service, &stranger) => continue,
             (Strangeness::NoPort, PortRef::Name(name)) => Finding::at(
                 selector.place(),
                 format!("{title} selects {other} beside {rightful}, but it has no port `{name}` and gets no traffic"),
@@ -34,9 +35,9 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
             .severity(Severity::Info),
         };
         let finding = match cluster.label_against(service, &stranger) {
-            _ if cluster.answers_another_port(service, &stranger) => finding.help(
-                "give the ports of the pods names, and write these as `targetPort`: each then leads to its own pods",
-            ),
+            _ if cluster.answers_another_port(service, &stranger) => finding.help(format!(
+                "give the ports of the pods names, and write these as `targetPort`: each then leads to its own pods{IN_TWO_STEPS}"
+            )),
             Some((key, value)) if !is_rival && cluster.may_answer(&stranger) => finding.help(format!(
                 "unless {other} answers the same requests, add `{key}: {value}` to the selector"
             )),
@@ -57,7 +58,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
                 let is_taken = pods.iter().flatten().any(|pod| pod.labels.get(COMPONENT).is_some());
                 let such = if is_taken { String::new() } else { format!(", such as `{COMPONENT}`") };
                 finding.help(format!(
-                    "give the pods of {rightful} a label of their own{such}, and then add it to this selector alone"
+                    "give the pods of {rightful} a label of their own{such}, and add it to this selector alone{IN_TWO_STEPS}"
                 ))
             }
         };

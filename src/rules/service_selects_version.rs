@@ -33,8 +33,7 @@ fn finding(cluster: &Cluster, service: Of<'_, Service>, label: &ReleaseLabel<'_>
     )
     .label("changes with a release")
     .help(if let Some(workload) = fixed.filter(|_| dispensable) {
-        let how = if workload.is_stateful() { IN_PLACE } else { "" };
-        format!("remove {written} from the selectors; {} has to be created anew for that{how}", workload.title())
+        format!("remove {written} from the selectors; {} has to be created anew for that{IN_PLACE}", workload.title())
     } else if dispensable {
         format!("take {written} out of the selector")
     } else {

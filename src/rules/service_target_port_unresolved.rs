@@ -107,6 +107,14 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
                 finding =
                     finding.severity(Severity::Info).help("remove the port: all routes ask for others").repair(None);
             }
+            // A client-side apply tells ports by their numbers alone.
+            let first =
+                service.ports.iter().find(|it| it.port.known().is_some() && it.port.known() == port.port.known());
+            if !is_quoted_number(name) && first.is_some_and(|first| !std::ptr::eq(first, port)) {
+                let how = "; apply that on the server side, or kubectl changes the other port of this number";
+                finding.help.iter_mut().for_each(|help| help.push_str(how));
+                finding.repair = None;
+            }
             out.push(finding.about(service.subject()));
         }
     }

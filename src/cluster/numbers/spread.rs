@@ -145,6 +145,12 @@ impl Cluster<'_> {
         })
     }
 
+    /// Whether a node that takes none of the pods, as one of the control plane, keeps each other one to `maxSkew` of them.
+    pub(in crate::cluster) fn counts_tainted_nodes(&self, workload: WorkloadRef<'_>) -> bool {
+        self.strict_constraints(workload)
+            .any(|it| ignores_taints(it) && it.topology_key.known().is_some_and(|key| key == HOSTNAME))
+    }
+
     /// Whether a cluster with fewer zones or nodes than `minDomains` takes only `maxSkew` pods in each.
     pub(in crate::cluster) fn counts_on_domains(&self, workload: WorkloadRef<'_>) -> bool {
         self.strict_constraints(workload).any(|constraint| constraint.min_domains.or(1) != Some(1))

@@ -44,6 +44,13 @@ impl Cluster<'_> {
             Some(format!("each pod then waits until it can be apart from all others{update}"))
         } else if self.counts_on_domains(workload) {
             Some("pods then wait where there are fewer zones or nodes than `minDomains`".to_owned())
+        } else if workload.claim_templates > 0 {
+            Some("if it runs already, write `whenUnsatisfiable: ScheduleAnyway` with it: its volumes stay where they are".to_owned())
+        } else if self.counts_tainted_nodes(workload) && self.has(Feature::SpreadNodeTaintsPolicy) {
+            Some(
+                "write `nodeTaintsPolicy: Honor` with it, or an update may wait for a node that takes no pod"
+                    .to_owned(),
+            )
         } else {
             self.budgets_of(workload).next().and_then(|_| self.step_for_spread(workload))
         }

@@ -235,7 +235,7 @@ fn twice(object: &Object<'_>, first: &First<'_>) -> Problem {
         "remove one of them, or name its file only once under `resources`"
     } else if object.kind() == "Namespace" {
         // `namespace:` calls them alike, whatever they are called.
-        "remove one of them, or `namespace:` where it gives them one name"
+        "keep one, with the labels and annotations of both, or remove `namespace:` where it gives them one name"
     } else if object.kind() == "PodDisruptionBudget" {
         "keep the right one, or move one to `patches`; rename one only if it is for other pods: two budgets over one pod allow no eviction"
     } else if first.is_of_base {

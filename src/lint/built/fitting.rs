@@ -6,7 +6,7 @@ use crate::compose::places::Piece;
 use crate::document::Document;
 use crate::finding::Finding;
 use crate::source::SourceId;
-use crate::words::{OF_THE_PODS, OWN_VALUE};
+use crate::words::{IN_TWO_STEPS, OF_THE_PODS, OWN_VALUE};
 
 /// Rules about a port that has to fit another one, the first place that they name.
 const FITTING: &[&str] = &["backend-port-unresolved", "probe-port-name-unknown", "service-target-port-unresolved"];
@@ -46,7 +46,9 @@ impl Carrier<'_> {
         let values = self.pieces_of(finding.span).iter().filter(is_advised);
         let mut files = values.filter_map(|value| self.project.file(value.place.source));
         let path = &files.find(|file| is_kustomization(file.source.location()))?.source.path;
-        Some(format!("give the right pods a label that `{path}` does not set, and then add it to this selector alone"))
+        Some(format!(
+            "give the right pods a label that `{path}` does not set, and add it to this selector alone{IN_TWO_STEPS}"
+        ))
     }
 
     /// What to do about a selector whose label a kustomization has overwritten on the pods.

@@ -76,6 +76,9 @@ impl Why {
             }
             Self::Volume => "its volume is elsewhere",
             Self::VolumeInUse => "its volume is in use",
+            Self::Spread if workload.needs.spread.iter().any(|it| it.min_domains > 1) => {
+                "its strict spreading counts cordoned nodes, or finds fewer places than `minDomains`"
+            }
             Self::Spread => "its strict spreading counts cordoned nodes",
             Self::Apart | Self::KeptOff => "its pods may not share a node",
             Self::Together => "the pods that it has to be with are elsewhere",
