@@ -15,8 +15,6 @@ mod worlds;
 
 pub use applied::Applied;
 pub use coverage::coverage;
-#[cfg(feature = "cli")]
-pub(crate) use file::classify::is_template;
 pub use file::revise::Revision;
 pub use file::{File, read, read_leaving, read_leaving_with, read_whole};
 pub use overlaid::Overlaid;

@@ -27,7 +27,6 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
                 format!("{title} also sends the traffic of {rightful} to {other}, which does not declare port {port}"),
             ),
             // Pods without the name get none of the port's traffic.
-            (Strangeness::NoPort, PortRef::Name(_)) if cluster.answers_another_port(service, &stranger) => continue,
             (Strangeness::NoPort, PortRef::Name(name)) => Finding::at(
                 selector.place(),
                 format!("{title} selects {other} beside {rightful}, but it has no port `{name}` and gets no traffic"),

@@ -15,6 +15,10 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
             let place = port.target.place().unwrap_or(port.place.span);
             let candidates = cluster.named_ports(workload, protocol);
             let other = cluster.port_of_other_protocol(workload, name);
+            // A client-side apply tells ports by their numbers alone.
+            let first =
+                service.ports.iter().find(|it| it.port.known().is_some() && it.port.known() == port.port.known());
+            let is_second = first.is_some_and(|first| !std::ptr::eq(first, port));
             let (title, pods) = (service.title(), workload.title());
             let number = port.port.known().map_or_else(String::new, |number| format!("port {number} of "));
             let finding = if is_quoted_number(name) {
@@ -43,6 +47,9 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
                 .help(match by_number {
                     Some(number) => {
                         format!("write `targetPort: {number}`, which the container has for {protocol}, too")
+                    }
+                    None if is_second => {
+                        format!("if it listens for {protocol}, write the port's number here; else remove the port")
                     }
                     None if service.ports.len() > 1 => {
                         format!("if it listens for {protocol}, write the port's number here; else `protocol: {spoken}`")
@@ -107,10 +114,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
                 finding =
                     finding.severity(Severity::Info).help("remove the port: all routes ask for others").repair(None);
             }
-            // A client-side apply tells ports by their numbers alone.
-            let first =
-                service.ports.iter().find(|it| it.port.known().is_some() && it.port.known() == port.port.known());
-            if !is_quoted_number(name) && first.is_some_and(|first| !std::ptr::eq(first, port)) {
+            if !is_quoted_number(name) && is_second {
                 let how = "; apply that on the server side, or kubectl changes the other port of this number";
                 finding.help.iter_mut().for_each(|help| help.push_str(how));
                 finding.repair = None;

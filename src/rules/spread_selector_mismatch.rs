@@ -43,7 +43,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
             };
             // One pod has none of its own to keep away from: others are meant. An anti-affinity may mean them in any case.
             let is_guess = cluster.template_of(workload).is_some_and(|it| it.spec.spread.is_empty());
-            let wait = cluster.wait_once_spread(workload).filter(|_| spread.strict);
+            let wait = cluster.wait_once_spread(workload, &spread).filter(|_| spread.strict);
             let repair = repair(workload, &spread).filter(|_| !single && wait.is_none());
             let room = wait.map_or(String::new(), |wait| format!("; {wait}"));
             let mut finding = Finding::at(

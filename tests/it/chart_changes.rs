@@ -65,6 +65,8 @@ fn what_helm_cannot_read_is_an_error() {
     write("charts/web/templates/web.yaml", WEB);
     write("charts/web/values.yaml", "pods: 3\n  tag: 1\n");
     assert_eq!(errors(), "charts/web/values.yaml:2 syntax-error\n");
+    write("charts/web/values.yaml", "image: {@//web:push}\n");
+    assert_eq!(errors(), "");
     write("charts/web/values.yaml", "tag: ''\n");
     write("charts/web/templates/web.yaml", &WEB.replace("replicas: 3", "replicas: {{ .Values.pods }"));
     assert_eq!(errors(), "charts/web/templates/web.yaml:5 syntax-error\n");

@@ -146,9 +146,9 @@ impl Cluster<'_> {
     }
 
     /// Whether a node that takes none of the pods, as one of the control plane, keeps each other one to `maxSkew` of them.
-    pub(in crate::cluster) fn counts_tainted_nodes(&self, workload: WorkloadRef<'_>) -> bool {
-        self.strict_constraints(workload)
-            .any(|it| ignores_taints(it) && it.topology_key.known().is_some_and(|key| key == HOSTNAME))
+    pub(in crate::cluster) fn counts_tainted_nodes(&self, workload: WorkloadRef<'_>, spread: &Unspread<'_>) -> bool {
+        spread.topology_key == HOSTNAME
+            && self.strict_constraints(workload).any(|it| it.place.span == spread.owner && ignores_taints(it))
     }
 
     /// Whether a cluster with fewer zones or nodes than `minDomains` takes only `maxSkew` pods in each.

@@ -60,7 +60,12 @@ impl Cluster<'_> {
             let other = |workload: &&WorkloadRef<'c>| {
                 // What a probe asks is there, declared or not, and so is where a program is told to listen.
                 let is_probed = || self.containers(**workload).any(|it| probes(it, &target) || is_told(it, &target));
-                let lacks_port = !has(**workload) && self.declares_ports(**workload) && !is_probed();
+                // A name leads only to the pods that have it, so each port may have its own.
+                let has_own = || {
+                    matches!(target, PortRef::Name(_))
+                        && self.client_ports(service).any(|own| self.containers(**workload).any(|it| declares(it, own)))
+                };
+                let lacks_port = !has(**workload) && self.declares_ports(**workload) && !is_probed() && !has_own();
                 let gets_traffic = matches!(target, PortRef::Number(_)) || has(**workload);
                 let servers = workloads.iter().take(FEW).filter(answers).copied();
                 let is_worker = || gets_traffic && self.works_for(**workload, servers);

@@ -174,7 +174,9 @@ fn teaches(project: &str) -> bool {
         name.split(|c: char| !c.is_ascii_alphanumeric()).filter(|part| !part.is_empty()).collect();
     // Behind a name it is a company or an institute: `acme-labs-gitops`.
     let mut before_topic = parts.iter().take_while(|part| !TAUGHT.contains(part));
-    if let Some(at @ 1..) = before_topic.position(|part| matches!(*part, "lab" | "labs")) {
+    if let Some(at @ 1..) = before_topic.position(|part| matches!(*part, "lab" | "labs"))
+        && parts.get(at - 1).is_some_and(|name| *name != "on" && name.parse::<u32>().is_err())
+    {
         parts.remove(at);
     }
     let has = |words: &[&str]| parts.iter().any(|part| words.contains(part));
@@ -401,6 +403,8 @@ mod tests {
             ("demo", Purpose::Use),
             ("acme-labs-k8s", Purpose::Use),
             ("my-k8s-lab", Purpose::Lesson),
+            ("hands-on-labs-k8s", Purpose::Lesson),
+            ("01-lab-k8s", Purpose::Lesson),
             ("lab-k8s", Purpose::Lesson),
             ("k8s-homelab", Purpose::Use),
         ] {

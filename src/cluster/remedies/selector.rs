@@ -23,7 +23,7 @@ impl Cluster<'_> {
                 written(wanted)
             ),
             None => format!(
-                "write `{key}: {}` in both: `selector` and the labels in `template`; what exists already has to keep its selector",
+                "write `{key}: {}` in both: `selector` and the labels in `template`; what exists with another selector has to keep that, or be created anew",
                 written(value)
             ),
         }

@@ -1,6 +1,6 @@
 //! What has to come with a budget, or with strict spreading, so that drains still end.
 
-use crate::cluster::{Cluster, Feature, Lack, Of, Topology, WorkloadRef};
+use crate::cluster::{Cluster, Feature, Lack, Of, Topology, Unspread, WorkloadRef};
 use crate::finding::Finding;
 use crate::model::Budget;
 use crate::repair::Repair;
@@ -37,16 +37,18 @@ impl Cluster<'_> {
     }
 
     /// What pods may wait for once strict spreading counts them.
-    pub fn wait_once_spread(&self, workload: WorkloadRef<'_>) -> Option<String> {
-        if self.template_of(workload).is_some_and(|it| !it.spec.affinity.anti_required.is_empty()) {
-            let keeps_all = self.rollouts_of(workload).any(|it| it.replicas > 1 && it.unavailable == 0);
+    pub fn wait_once_spread(&self, workload: WorkloadRef<'_>, spread: &Unspread<'_>) -> Option<String> {
+        let spec = &self.template_of(workload)?.spec;
+        if !spec.affinity.anti_required.is_empty() {
+            let keeps_all =
+                spec.spread.is_empty() && self.rollouts_of(workload).any(|it| it.replicas > 1 && it.unavailable == 0);
             let update = if keeps_all { ", and an update needs a place more, or `maxUnavailable: 1`" } else { "" };
             Some(format!("each pod then waits until it can be apart from all others{update}"))
         } else if self.counts_on_domains(workload) {
             Some("pods then wait where there are fewer zones or nodes than `minDomains`".to_owned())
         } else if workload.claim_templates > 0 {
             Some("if it runs already, write `whenUnsatisfiable: ScheduleAnyway` with it: its volumes stay where they are".to_owned())
-        } else if self.counts_tainted_nodes(workload) && self.has(Feature::SpreadNodeTaintsPolicy) {
+        } else if self.counts_tainted_nodes(workload, spread) && self.has(Feature::SpreadNodeTaintsPolicy) {
             Some(
                 "write `nodeTaintsPolicy: Honor` with it, or an update may wait for a node that takes no pod"
                     .to_owned(),

@@ -90,7 +90,9 @@ impl Cluster<'_> {
         };
         // The term of a running pod keeps new ones away, whatever theirs says.
         if self.strategy_of(workload).keeps_old_pods() {
-            return format!("{change}; for that one update the old pods have to be deleted, as they keep theirs");
+            return format!(
+                "{change}; the old pods keep theirs, so that one update needs spare places, or a gap with `replicas: 0`"
+            );
         }
         let gap = if pods == 1 { ", which brings a gap" } else { "" };
         format!("set `maxUnavailable: 1` and `maxSurge: 0`{gap}; to need that for one update only, {change}")

@@ -179,8 +179,6 @@ impl Cluster<'_> {
         let may_harm = match key.as_str() {
             _ if self.is_unchangeable(workload.subject()) && self.stalls_delivery(workload.subject()) => true,
             "replicas" => self.obstacles(workload).iter().any(|it| matches!(it.need, Need::Folder(_))),
-            // A volume without a source is an `emptyDir`, and has all that was written so far.
-            "hostPath" | "persistentVolumeClaim" => workload.is_long_running(),
             "lifecycle" | "postStart" | "preStop" => {
                 repair.applicability != Applicability::Safe && self.has_data(workload)
             }
@@ -189,6 +187,13 @@ impl Cluster<'_> {
         // Without a required field nothing runs, and an idle one changes nothing.
         let is_dropped = |it: &&Problem| it.kind == ProblemKind::MisspelledField && !it.message.ends_with(REQUIRED);
         may_harm && self.misspelled_fields().filter(is_dropped).any(|it| it.repair.as_ref() == Some(repair))
+    }
+
+    /// Whether a repair spells the source of a volume. Without one that is an `emptyDir`, with all that was written so far.
+    pub fn spells_storage(&self, repair: &Repair) -> bool {
+        let [Change::Replace { at, key, value: None }] = repair.changes.as_slice() else { return false };
+        matches!(key.as_str(), "hostPath" | "persistentVolumeClaim")
+            && self.workload_at(at.base).is_some_and(|it| it.is_long_running())
     }
 
     /// How many pods there are at most while a workload is updated.

@@ -56,10 +56,10 @@ impl Merge<'_> {
         }
         let is_of_kind = |object: &&Object<'_>| kind.is_empty() || object.kind() == kind;
         let alike = objects.iter().filter(is_of_kind).find(|object| object.is_or_was(name));
+        let [prefix, suffix] = how.affixes;
+        let bare = name.strip_prefix(prefix).and_then(|rest| rest.strip_suffix(suffix));
         let near = || {
             let names = || objects.iter().filter(is_of_kind).map(Object::name);
-            let [prefix, suffix] = how.affixes;
-            let bare = name.strip_prefix(prefix).and_then(|rest| rest.strip_suffix(suffix));
             let near = names().find(|it| Some(*it) == bare).or_else(|| near::nearest_object(name, names()))?;
             let mut meant = objects.iter().filter(is_of_kind).filter(|object| object.name() == near);
             meant.any(|object| fits(object, patch)).then_some(near)
@@ -96,7 +96,7 @@ impl Merge<'_> {
                             );
                             help(Problem { related, ..problem }, step)
                         }
-                        None if how.all.iter().any(|item| is_for(item, near)) => {
+                        None if bare != Some(near) && how.all.iter().any(|item| is_for(item, near)) => {
                             let step = format!("remove the patch: `{near}` comes nearest, and has one of its own");
                             let is_slip = strsim::osa_distance(name, near) <= 1;
                             let kind = if is_slip || is_missing() { problem.kind } else { ProblemKind::LeftOver };

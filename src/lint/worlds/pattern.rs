@@ -8,6 +8,8 @@ use crate::model::Folder;
 pub(in crate::lint) struct Pattern {
     begins: String,
     ends: String,
+    /// Whether it begins with a placeholder, and so perhaps above the project: `$HOME/src/shop/apps`.
+    is_from_anywhere: bool,
 }
 
 impl Pattern {
@@ -43,7 +45,8 @@ impl Pattern {
             if ends.ends_with('.') { "" } else { ends.rfind("./").and_then(|at| ends.get(at + 1..)).unwrap_or(ends) };
         Self {
             begins: if top.is_empty() { begins.to_owned() } else { format!("{top}/{begins}") },
-            ends: ends.to_owned(),
+            ends: ends.replace("//", "/"),
+            is_from_anywhere: begins.is_empty(),
         }
     }
 
@@ -56,7 +59,11 @@ impl Pattern {
     /// Whether it may lead to a folder, which may be in the one that it means.
     pub(super) fn may_mean(&self, folder: &str) -> bool {
         let rest = folder.strip_prefix(self.begins.as_str());
-        rest.is_some_and(|rest| self.ends.is_empty() || format!("{rest}/").contains(&format!("{}/", self.ends)))
+        rest.is_some_and(|rest| {
+            self.ends.is_empty()
+                || format!("{rest}/").contains(&format!("{}/", self.ends))
+                || self.is_from_anywhere && self.ends.ends_with(&format!("/{rest}"))
+        })
     }
 }
 
@@ -84,9 +91,10 @@ mod tests {
             ("$(ROOT)/apps/api/", false),
             ("${HERE}/../apps/api", false),
             ("${ROOT}/apps/$APP", true),
+            ("$HOME/src/shop/apps//api", false),
             ("$HERE/..", true),
         ] {
-            let means = ["/repo/apps/api", "/repo/apps/web"].map(|it| Pattern::new("", path).may_mean(it));
+            let means = ["/repo/apps/api", "/repo/apps/web"].map(|it| Pattern::new("/repo", path).may_mean(it));
             assert_eq!(means, [true, means_web], "{path}");
         }
     }

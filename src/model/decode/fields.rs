@@ -54,7 +54,7 @@ impl<'r, 't> Fields<'r, 't> {
         let Some(at) = self.get("name").filter(|at| matches!(at.node.value(), Value::Int(_))) else {
             return self.text("name");
         };
-        self.reader.wrong(at, "a string", Wording::only(format!("write `number: {}`", at.node.text())));
+        self.reader.wrong(at, "a string", Wording::only(format!("write `number: {}`, and no `name`", at.node.text())));
         Field::Unknown(at.place())
     }
 

@@ -6,7 +6,6 @@ use super::Run;
 use crate::cli::helm::Refusal;
 use crate::cli::origins::CHART;
 use crate::compose::{Open, Rendering, helm};
-use crate::lint;
 use crate::model::{Problem, ProblemKind};
 use crate::source::{Span, to_u32};
 use crate::yaml::{self, SyntaxError};
@@ -52,7 +51,7 @@ impl Run<'_> {
             let SyntaxError { span, message, help, related, .. } =
                 documents.find_map(|range| yaml::parse(*self.ids.get(file)?, &text, range).error)?;
             let is_template =
-                lint::is_template(&text) || ["$", ": @", ": %", "***"].iter().any(|mark| text.contains(mark));
+                ["{{", "{%", "<%", "$", ": @", ": {@", ": %", "***"].iter().any(|mark| text.contains(mark));
             (!is_template).then_some(Problem { kind: ProblemKind::Syntax, span, message, help, related, repair: None })
         })
     }
