@@ -392,6 +392,14 @@ impl File {
         for tree in &parsed.trees {
             let known = self.problems.len();
             let mut found = model::read_object(tree.root(), number, &mut self.problems);
+            // An object that is pasted below a kustomization overwrites its `kind`. The build says what is wrong with that.
+            if duplicates::has_second_kind(text, tree.duplicates())
+                && is_kustomization(self.source.location())
+                && found.iter().all(|it| it.kind.value != "Kustomization" && it.kind.value != "Component")
+            {
+                self.problems.truncate(known);
+                continue;
+            }
             if found.is_empty() && is_kustomization(self.source.location()) {
                 found.extend(model::read_kustomization(tree.root(), number));
             }

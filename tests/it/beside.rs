@@ -998,3 +998,20 @@ fn a_filtered_mirror_lacks_files_on_purpose() {
         assert_eq!(run(&folder, &[]).0, code, "{opening}");
     }
 }
+
+#[test]
+fn the_samples_of_an_operator_are_examples_whatever_its_readme_says() {
+    for (folder, severity) in [("config/samples", "info"), ("config/default", "error")] {
+        let (readme, recipe) = (format!("Run `kubectl apply -k {folder}/`.\n"), format!("{folder}/kustomization.yaml"));
+        let files = [("README.md", &*readme), (&recipe, "resources: [tide.yaml]\n")];
+        assert_eq!(first_finding("kustomization-refused", &files)["severity"], severity, "{folder}");
+    }
+}
+
+#[test]
+fn an_object_that_is_pasted_below_a_kustomization_ends_its_build() {
+    let recipe = format!("kind: Kustomization\nresources: [service.yaml]\n{BLOCKING}");
+    let files = [("kustomization.yaml", &*recipe), ("service.yaml", SERVICE)];
+    assert_eq!(first_finding("kustomization-refused", &files)["severity"], "error");
+    assert!(first_finding("misspelled-field", &files).is_null());
+}

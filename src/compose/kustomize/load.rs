@@ -83,7 +83,7 @@ fn read(input: Input<'_>) -> Kustomization<'_> {
     let written = field(&root, "apiVersion").filter(|written| !matches!(written.as_str(), Some("") | None));
     if let Some(kind) = field(&root, "kind").filter(|kind| !is_known(kind)) {
         let problem = refused(kind.place, "the file of this name has to be a Kustomization or a Component");
-        problems.push(help(problem, "write `kind: Kustomization`"));
+        problems.push(help(problem, "write `kind: Kustomization`, and any other object in a file of its own"));
     } else if let Some(written) = written.filter(|written| written.as_str() != Some(&version)) {
         let problem = refused(written.place, "`kustomize build` does not know this version");
         problems.push(help(problem, format!("write `apiVersion: {version}`")));

@@ -195,6 +195,11 @@ fn lost_object<'t>(text: &str, tree: &'t Tree<'_>) -> Option<Identity<'t>> {
     })
 }
 
+/// Whether a document says twice what it is.
+pub(super) fn has_second_kind(text: &str, duplicates: &[Duplicate]) -> bool {
+    duplicates.iter().any(|duplicate| duplicate.key == "kind" && is_at_margin(text, duplicate))
+}
+
 /// The key with which another object begins that nothing parts from the one above.
 pub(super) fn second_object<'d>(text: &str, duplicates: &'d [Duplicate]) -> Option<&'d Duplicate> {
     let at_margin = || duplicates.iter().filter(|duplicate| is_at_margin(text, duplicate));

@@ -26,6 +26,8 @@ pub(in crate::lint) struct Applier {
     target: Target,
     /// The files of its folder that it leaves out. As with Argo CD, `*` goes into folders.
     exclude: Option<GlobMatcher>,
+    /// Whether it takes only some files of its folder.
+    picks: bool,
     keeps: Vec<Kept>,
     patches_pods: bool,
     /// How, if it is Argo CD.
@@ -57,6 +59,7 @@ impl Applier {
             aside: aside(file),
             target,
             exclude: None,
+            picks: false,
             keeps,
             patches_pods,
             sync: delivery(set).and_then(|delivery| delivery.sync.clone()),
@@ -87,6 +90,7 @@ impl Applier {
                     aside: aside(file),
                     target,
                     exclude: folder.exclude.known().and_then(|glob| Some(Glob::new(glob).ok()?.compile_matcher())),
+                    picks: folder.is_picked_from,
                     keeps: delivery.keeps.clone(),
                     patches_pods: delivery.patches_pods,
                     sync: delivery.sync.clone(),
@@ -152,7 +156,7 @@ impl Worlds {
         built.len().max(in_force.clone().count()) >= SEVERAL
             && (built.iter().any(|it| it == folder)
                 || self.is_written_for_flux(folder)
-                || in_force.any(|it| it.applies(folder)))
+                || in_force.any(|it| it.builds(folder) || !it.picks && it.applies(folder)))
     }
 
     /// Whether all who apply the folder of a file leave it out.

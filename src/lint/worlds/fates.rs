@@ -235,7 +235,9 @@ impl Worlds {
             let Some(folder) = &world.folder else { continue };
             let inputs = &world.rendering.inputs;
             let called = LazyCell::new(|| Called::new(&calls(folder), &self.recipes));
-            if orders_of.is_to_be_copied(folder) && !delivered.contains(folder) && !called.has(folder) {
+            // Kubebuilder names its samples in each README that it writes.
+            let is_called = || called.has(folder) && !folder.ends_with("config/samples");
+            if orders_of.is_to_be_copied(folder) && !delivered.contains(folder) && !is_called() {
                 copied.insert(folder.clone());
             } else if delivered.contains(folder) || orders_of.may_be_meant(folder) {
                 neglected.told.extend(inputs);
