@@ -150,13 +150,15 @@ impl Worlds {
     /// Whether Flux or Argo CD is told to apply a folder, as one of several: a single order often lies beside a draft.
     pub(in crate::lint) fn is_among_delivered(&self, folder: &str) -> bool {
         const SEVERAL: usize = 3;
-        let folder = up_from(folder).find_map(|it| it.strip_suffix("/templates")).unwrap_or(folder);
         let built = self.roots.as_ref().map_or(&[][..], |(delivered, _)| delivered);
-        let mut in_force = self.appliers.iter().filter(|it| it.aside.is_none());
-        built.len().max(in_force.clone().count()) >= SEVERAL
-            && (built.iter().any(|it| it == folder)
+        let in_force = || self.appliers.iter().filter(|it| it.aside.is_none());
+        let is_told = |folder: &str| {
+            built.iter().any(|it| it == folder)
                 || self.is_written_for_flux(folder)
-                || in_force.any(|it| it.builds(folder) || !it.picks && it.applies(folder)))
+                || in_force().any(|it| it.builds(folder) || !it.picks && it.applies(folder))
+        };
+        let chart = up_from(folder).find_map(|it| it.strip_suffix("/templates"));
+        built.len().max(in_force().count()) >= SEVERAL && (is_told(folder) || chart.is_some_and(is_told))
     }
 
     /// Whether all who apply the folder of a file leave it out.

@@ -24,6 +24,9 @@ use crate::lint::file::duplicates;
 use crate::model::{Object, Problem, ProblemKind};
 use crate::source::{SourceId, Span, to_u32};
 
+/// Where Kubebuilder puts samples. It names them in each README that it writes.
+const SAMPLES: &str = "config/samples";
+
 impl Worlds {
     pub(super) fn sum_up<'f>(
         mut self,
@@ -52,7 +55,10 @@ impl Worlds {
             let problems = problems.iter().filter(|problem| is_whole || !lacks_an_object(problem));
             let is_among = |folders: &BTreeSet<String>| world.folder.as_ref().is_some_and(|it| folders.contains(it));
             if is_among(&passed_over) || is_among(&self.left_over) {
-                let why = format!("nothing names `{}`", world.rendering.name);
+                let why = match &world.folder {
+                    Some(folder) if folder.ends_with(SAMPLES) => "these are samples".to_owned(),
+                    _ => format!("nothing names `{}`", world.rendering.name),
+                };
                 beside.extend(problems.map(|problem| of_nobody(problem, &why)));
             } else if self.is_never_built(world, calls) {
                 beside.extend(problems.map(|problem| of_nobody(problem, "Argo CD reads this folder file by file")));
@@ -235,8 +241,7 @@ impl Worlds {
             let Some(folder) = &world.folder else { continue };
             let inputs = &world.rendering.inputs;
             let called = LazyCell::new(|| Called::new(&calls(folder), &self.recipes));
-            // Kubebuilder names its samples in each README that it writes.
-            let is_called = || called.has(folder) && !folder.ends_with("config/samples");
+            let is_called = || called.has(folder) && !folder.ends_with(SAMPLES);
             if orders_of.is_to_be_copied(folder) && !delivered.contains(folder) && !is_called() {
                 copied.insert(folder.clone());
             } else if delivered.contains(folder) || orders_of.may_be_meant(folder) {

@@ -33,19 +33,9 @@ impl Pattern {
     pub(in crate::lint) fn new(top: &str, path: &str) -> Self {
         let path = path.trim_start_matches("./").trim_matches('/');
         let begins = path.split(['$', '{', '<', '%', '@']).next().unwrap_or("");
-        let ends = path.rsplit(['}', '>', '%', '@']).next().unwrap_or(path);
-        let ends = match ends.rsplit_once('$') {
-            // `$ROOT/apps` and `$(ROOT)/apps`
-            Some((_, rest)) => rest.trim_start_matches(|it| it != '/'),
-            None if ends.len() < path.len() => ends,
-            None => "",
-        };
-        // From a folder that is not known, `..` leads to another such one.
-        let ends =
-            if ends.ends_with('.') { "" } else { ends.rfind("./").and_then(|at| ends.get(at + 1..)).unwrap_or(ends) };
         Self {
             begins: if top.is_empty() { begins.to_owned() } else { format!("{top}/{begins}") },
-            ends: ends.replace("//", "/"),
+            ends: known_end(path).replace("//", "/"),
             is_from_anywhere: begins.is_empty(),
         }
     }
@@ -65,6 +55,19 @@ impl Pattern {
                 || self.is_from_anywhere && self.ends.ends_with(&format!("/{rest}"))
         })
     }
+}
+
+/// What is behind the last placeholder of a path.
+fn known_end(path: &str) -> &str {
+    let ends = path.rsplit(['}', '>', '%', '@']).next().unwrap_or(path);
+    let ends = match ends.rsplit_once('$') {
+        // `$ROOT/apps` and `$(ROOT)/apps`
+        Some((_, rest)) => rest.trim_start_matches(|it| it != '/'),
+        None if ends.len() < path.len() => ends,
+        None => "",
+    };
+    // From a folder that is not known, `..` leads to another such one.
+    if ends.ends_with('.') { "" } else { ends.rfind("./").and_then(|at| ends.get(at + 1..)).unwrap_or(ends) }
 }
 
 #[cfg(test)]
