@@ -80,6 +80,7 @@ pub(crate) use relations::{is_patch, is_whole};
 pub(crate) use remedies::GRACE;
 pub(crate) use remedies::evictions::NO_MINIMUM;
 pub use remedies::selector::{select_new, select_own};
+pub(crate) use remedies::updates::after_saving;
 pub use remedies::{allow, set_here, unquoted};
 
 use crate::finding::Subject;

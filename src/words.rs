@@ -50,13 +50,6 @@ pub(crate) fn noted(help: &str, note: &str) -> String {
     format!("{help}{joint}({note})")
 }
 
-/// A step that replaces the pod which data are in, with what has to come before it.
-pub(crate) fn after_saving(step: &str) -> String {
-    format!(
-        "first save the data outside of the pod, by a dump or a snapshot to load afterwards, for the change deletes them with it; then {step}"
-    )
-}
-
 /// What to write for an amount that is refused: ``write `maxSurge: 3`, without quotes``
 pub(crate) fn write_instead(field: &str, amount: &Amount) -> String {
     match amount {

@@ -7,7 +7,7 @@ mod exec;
 pub(super) mod readiness;
 pub(super) mod selector;
 mod stalls;
-mod updates;
+pub(super) mod updates;
 mod whole;
 
 use std::time::Duration;

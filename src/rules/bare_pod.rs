@@ -1,7 +1,6 @@
 use crate::cluster::{Cluster, WorkloadRef};
 use crate::finding::{Finding, Severity};
 use crate::model::WorkloadKind;
-use crate::words::after_saving;
 
 pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
     for pod in cluster.workloads().filter(|workload| workload.kind == WorkloadKind::Pod) {
@@ -9,19 +8,12 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
             continue;
         }
         let node = cluster.nodes_of([pod].into_iter()).pop().unwrap_or_else(|| "its node".to_owned());
-        let step = match cluster.may_run_twice(pod).obstacle() {
-            None => "put its spec into the template of a Deployment, and delete the Pod once that runs",
-            // By default an update starts the new pod first.
-            Some(_) => {
-                "put its spec into the template of a Deployment with `strategy: {type: Recreate}`; delete the Pod first, which an apply leaves running"
-            }
-        };
         let mut finding = Finding::at(
             pod.object.title(),
             format!("nothing recreates {}: once {node} is drained or lost, it is gone for good", pod.title()),
         )
         .label("a Pod without a controller")
-        .help(if cluster.store_in_pod(pod).is_some() { after_saving(step) } else { step.to_owned() })
+        .help(cluster.controller_advice(pod))
         .about(pod.subject());
         finding = match cluster.exposure_of(pod) {
             Some(exposure) if cluster.reliance_on(pod).is_none() => {

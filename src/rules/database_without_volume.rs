@@ -1,8 +1,7 @@
-use crate::cluster::{Cluster, Data, Missed, Store, StrategyKind, WorkloadRef};
+use crate::cluster::{Cluster, Data, Missed, Store, StrategyKind, WorkloadRef, after_saving};
 use crate::finding::{Finding, Severity};
 use crate::model::WorkloadKind;
 use crate::source::Span;
-use crate::words::after_saving;
 
 pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
     for workload in cluster.workloads().filter(WorkloadRef::is_replicated) {

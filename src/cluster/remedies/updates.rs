@@ -240,6 +240,18 @@ impl Cluster<'_> {
         }
     }
 
+    /// How a bare Pod gives way to a Deployment.
+    pub fn controller_advice(&self, pod: WorkloadRef<'_>) -> String {
+        let step = match self.may_run_twice(pod).obstacle() {
+            None => "put its spec into the template of a Deployment, and delete the Pod once that runs",
+            // By default an update starts the new pod first.
+            Some(_) => {
+                "put its spec into the template of a Deployment with `strategy: {type: Recreate}`; delete the Pod first, which an apply leaves running"
+            }
+        };
+        if self.store_in_pod(pod).is_some() { after_saving(step) } else { step.to_owned() }
+    }
+
     /// How the pods of a controller that elects no leader cease to act at once.
     pub fn election_advice(&self, workload: WorkloadRef<'_>, pods: i64) -> String {
         let elect = if self.is_told_not_to_elect(workload) {
@@ -348,4 +360,11 @@ impl Cluster<'_> {
             }
         }
     }
+}
+
+/// A step that replaces the pod which data are in, with what has to come before it.
+pub(crate) fn after_saving(step: &str) -> String {
+    format!(
+        "first save the data outside of the pod, by a dump or a snapshot to load afterwards, for the change deletes them with it; then {step}"
+    )
 }

@@ -34,8 +34,8 @@ impl Adviser<'_> {
                 Item { name: workload.short(), what, advice, rule, place }
             };
             if workload.makes == Makes::Nothing && ready.before > 0 && ready.now == 0 {
-                let advice = "put its spec into the template of a Deployment";
-                lost.push(item("nothing recreates this Pod".to_owned(), advice.to_owned(), "bare-pod"));
+                let advice = self.workload(id, |cluster, pod| Some(cluster.controller_advice(pod)));
+                lost.push(item("nothing recreates this Pod".to_owned(), advice.unwrap_or_default(), "bare-pod"));
             } else if play.last.failed.contains(&id) {
                 let advice = "wait until it has ended, or raise its `backoffLimit`";
                 lost.push(item("it is cut off, and may not try again".to_owned(), advice.to_owned(), ""));
