@@ -266,7 +266,7 @@ impl File {
     }
 
     /// Its text, if all of it was kept.
-    pub(super) fn whole_text(&self) -> Option<&str> {
+    pub(crate) fn whole_text(&self) -> Option<&str> {
         (to_u32(self.source.text.len()) == self.length).then_some(&self.source.text)
     }
 

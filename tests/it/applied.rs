@@ -33,7 +33,7 @@ fn application(name: &str, path: &str) -> String {
 }
 
 /// A Deployment, and a budget that keeps some of its pods.
-fn guarded(replicas: u32, least: &str) -> String {
+pub(crate) fn guarded(replicas: u32, least: &str) -> String {
     format!(
         "apiVersion: apps/v1\nkind: Deployment\nmetadata: {{name: web}}\nspec:\n  replicas: {replicas}\n  \
          selector: {{matchLabels: {{app: web}}}}\n  template:\n    metadata: {{labels: {{app: web}}}}\n    \

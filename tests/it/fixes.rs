@@ -411,8 +411,8 @@ fn no_fix_meets_a_patch_that_is_not_built() {
     for (other, is_built, is_fixed) in [
         (order("prod", "") + &order("test", ""), true, true),
         (patched.clone() + &order("test", ""), true, false),
+        (patched.clone() + &order("test", ""), false, false),
         (patched.replace("[{patch:", "[{target: {kind: HelmRelease}, patch:"), false, true),
-        (patched, false, false),
         (format!("# For kubectl patch.\n{patch}"), true, false),
         (
             format!("{component}patches: [{{target: {{kind: Deployment, name: web}}, patch: \"{patch}\"}}]\n"),

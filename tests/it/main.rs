@@ -40,5 +40,6 @@ mod styles;
 mod support;
 mod suppress;
 mod usual;
+mod ways;
 mod workspace;
 mod yaml;

@@ -134,7 +134,10 @@ impl<'s> Kustomize<'s> {
         if let Some(order) = order {
             self.keep(order.input);
             state.inputs.insert(order.source());
-            let root = order.amend(&kustomization.root);
+            let is_missing = |path: &str| {
+                !is_remote(path) && self.at(folder, path).is_some_and(|it| matches!((self.files)(&it), Found::Nothing))
+            };
+            let root = order.amend(&kustomization.root, is_missing);
             kustomization = Arc::new(Kustomization { root, ..Kustomization::clone(&kustomization) });
         }
         self.fill(&mut state, &kustomization, &level);
@@ -197,16 +200,19 @@ impl<'s> Kustomize<'s> {
     }
 
     pub(super) fn load(&self, folder: &str) -> Result<Arc<Kustomization<'s>>, Unusable> {
-        let loaded = || self.loaded.lock().unwrap_or_else(PoisonError::into_inner);
-        let known = loaded().get(folder).cloned();
+        let known = self.loaded.lock().unwrap_or_else(PoisonError::into_inner).get(folder).cloned();
         known.unwrap_or_else(|| {
             let new = load::load(self.files, folder).map(Arc::new);
-            if let Ok(Kustomization { input, .. }) = new.as_deref() {
-                self.keep(*input);
-            }
-            loaded().insert(folder.to_owned(), new.clone());
+            self.put(folder, new.clone());
             new
         })
+    }
+
+    pub(super) fn put(&self, folder: &str, loaded: Result<Arc<Kustomization<'s>>, Unusable>) {
+        if let Ok(Kustomization { input, .. }) = loaded.as_deref() {
+            self.keep(*input);
+        }
+        self.loaded.lock().unwrap_or_else(PoisonError::into_inner).insert(folder.to_owned(), loaded);
     }
 
     /// Gives back what was read and built. In a large project that takes long enough to share it out.

@@ -1,9 +1,14 @@
 //! What Flux and Argo CD add to the kustomization of a folder before they build it.
 //! Source: fluxcd/pkg `kustomize/kustomize_generator.go`, `WriteFile`; argo-cd `util/kustomize/kustomize.go`, `Build`.
 
+use std::sync::{Arc, OnceLock};
+
+use super::Kustomize;
 use super::format::{field, items, text};
+use super::load::Kustomization;
 use super::read::{self, Input, Rules};
 use crate::compose::value::{Node, Value};
+use crate::model::is_of_orders;
 use crate::source::{SourceId, Span};
 
 /// A Flux `Kustomization`, or a source of an Argo CD `Application` in its terms.
@@ -11,6 +16,8 @@ use crate::source::{SourceId, Span};
 pub struct Order<'s> {
     pub(super) input: Input<'s>,
     spec: Node<'s>,
+    /// Whether it is for Flux.
+    pub(crate) is_of_flux: bool,
 }
 
 /// Its fields that stand for one of a kustomization.
@@ -24,19 +31,21 @@ impl<'s> Order<'s> {
     /// Those in a file.
     pub fn all(source: SourceId, text: &'s str) -> Vec<Self> {
         let input = Input { source, text };
-        let specs = |document: &Node<'s>| {
+        let orders = |document: &Node<'s>| {
             let said = |name| document.get(name).and_then(Node::as_str).unwrap_or("");
             let Some(spec) = document.get("spec") else { return Vec::new() };
             match (said("apiVersion").split('/').next(), said("kind")) {
-                (Some("kustomize.toolkit.fluxcd.io"), "Kustomization") => vec![spec.clone()],
+                (Some("kustomize.toolkit.fluxcd.io"), "Kustomization") => {
+                    vec![Self { input, spec: spec.clone(), is_of_flux: true }]
+                }
                 (Some("argoproj.io"), "Application") => {
-                    spec.get("source").into_iter().chain(items(spec, "sources")).filter_map(of_argo).collect()
+                    let specs = spec.get("source").into_iter().chain(items(spec, "sources")).filter_map(of_argo);
+                    specs.map(|spec| Self { input, spec, is_of_flux: false }).collect()
                 }
                 _ => Vec::new(),
             }
         };
-        let documents = read::documents(input, Rules::Resource).values;
-        documents.iter().flat_map(specs).map(|spec| Self { input, spec }).collect()
+        read::documents(input, Rules::Resource).values.iter().flat_map(orders).collect()
     }
 
     /// The file that it is in.
@@ -54,6 +63,16 @@ impl<'s> Order<'s> {
         field(&self.spec, "path").map(|path| path.place)
     }
 
+    /// Whether it may change more of a folder's objects than their names and images, unless they are orders themselves.
+    pub(crate) fn changes_objects(&self) -> bool {
+        let is_for_orders = |patch: &Node<'s>| {
+            let kind = field(patch, "target").and_then(|target| text(target, "kind"));
+            kind.is_some_and(is_of_orders)
+        };
+        !items(&self.spec, "patches").iter().all(is_for_orders)
+            || ["components", "replicas"].iter().any(|name| !items(&self.spec, name).is_empty())
+    }
+
     /// What is certain where several have the same folder built, each for itself: that all objects share a namespace.
     #[must_use]
     pub fn of_several(orders: &[Self]) -> Option<Self> {
@@ -65,11 +84,13 @@ impl<'s> Order<'s> {
         let mut spec = Node::empty_map(first.spec.place);
         let entry = namespace(first).filter(|_| others.iter().all(|other| namespace(other).is_some()))?;
         spec.set(entry.key, entry.key_place, entry.value);
-        Some(Self { input: first.input, spec })
+        Some(Self { spec, ..*first })
     }
 
-    /// A kustomization as it is built.
-    pub(super) fn amend(&self, root: &Node<'s>) -> Node<'s> {
+    /// A kustomization as it is built. `is_missing` tells of a path in its folder.
+    pub(super) fn amend(&self, root: &Node<'s>, is_missing: impl Fn(&str) -> bool) -> Node<'s> {
+        let may_miss =
+            self.spec.get("ignoreMissingComponents").and_then(Node::scalar).is_some_and(|it| &**it == "true");
         let mut root = root.clone();
         if root.entries_mut().is_none() {
             root = Node::empty_map(root.place);
@@ -84,13 +105,29 @@ impl<'s> Order<'s> {
         for name in ADDING {
             let Some(entry) = self.spec.entry(name).filter(|entry| !entry.value.items().is_empty()) else { continue };
             let known = items(&root, name);
-            let is_new =
-                |item: &&Node<'s>| item.as_str().is_none() || known.iter().all(|it| it.as_str() != item.as_str());
+            let is_new = |item: &&Node<'s>| {
+                item.as_str().is_none_or(|path| {
+                    known.iter().all(|it| it.as_str() != Some(path)) && !(may_miss && is_missing(path))
+                })
+            };
             let all: Vec<Node<'s>> = known.iter().chain(entry.value.items().iter().filter(is_new)).cloned().collect();
             let place = field(&root, name).map_or(entry.value.place, |field| field.place);
             root.set(key(&root, name), entry.key_place, Node { value: Value::List(all.into()), place });
         }
         root
+    }
+}
+
+impl<'s> Kustomize<'s> {
+    /// Takes a folder without a kustomization for one that names some paths, as Flux does for an order.
+    pub(crate) fn take_for_kustomization(&self, folder: &str, paths: Vec<String>, order: &Order<'s>) {
+        let place = order.path_place().unwrap_or(order.spec.place);
+        let resources: Vec<Node<'s>> = paths.into_iter().map(|path| Node::text(path, place)).collect();
+        let mut root = Node::empty_map(place);
+        root.set("resources".into(), place, Node { value: Value::List(resources.into()), place });
+        let (input, is_all_missing) = (order.input, OnceLock::new());
+        let written = Kustomization { input, root, is_component: false, problems: Vec::new(), is_all_missing };
+        self.put(folder, Ok(Arc::new(written)));
     }
 }
 
@@ -103,10 +140,6 @@ fn of_argo<'s>(source: &Node<'s>) -> Option<Node<'s>> {
     let (mut spec, path) = (source.get("kustomize")?.clone(), source.entry("path")?.clone());
     spec.entries_mut()?;
     spec.remove("images");
-    // Which of them are there is not known here.
-    if spec.get("ignoreMissingComponents").and_then(Node::scalar).is_some_and(|is_so| &**is_so == "true") {
-        spec.remove("components");
-    }
     if let Some(namespace) = spec.remove("namespace") {
         spec.set("targetNamespace".into(), namespace.key_place, namespace.value);
     }
