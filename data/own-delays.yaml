@@ -27,6 +27,9 @@
 - {variable: TYPHA_SHUTDOWNTIMEOUTSECS, source: "https://github.com/projectcalico/calico/blob/master/typha/pkg/syncserver/sync_server.go"}
 # Webhooks made with knative.dev/pkg, as those of Knative and Tekton, go on for 45 s while their readiness fails.
 - {image: "*/cmd/webhook*", source: "https://github.com/knative/pkg/blob/main/webhook/webhook.go"}
+# Skipper fails its health check for 45 s before it stops.
+- {image: "*teapot/skipper", source: "https://github.com/zalando/skipper/blob/master/config/config.go"}
+- {image: "*zalando/skipper", source: "https://github.com/zalando/skipper/blob/master/config/config.go"}
 # kubeadm's Corefile has `health { lameduck 5s }`.
 - {image: "coredns/coredns", source: "https://github.com/kubernetes/kubernetes/blob/v1.34.0/cmd/kubeadm/app/phases/addons/dns/manifests.go"}
 - {image: "registry.k8s.io/coredns*", source: "https://github.com/kubernetes/kubernetes/blob/v1.34.0/cmd/kubeadm/app/phases/addons/dns/manifests.go"}

@@ -15,6 +15,8 @@
 #   files     ends of paths: where one of them is mounted, the setting may be in there, and nobody knows
 # without     none of these may be among the words: other programs of the image, and modes that do not vote
 # names       parts of a workload's or container's name that mark members which do not vote
+# group       settings that name the group: other workloads with the same name in them are a part of it
+# peers       parts of the names of variables by which published images learn of other members, unless a file or a command tells
 # even        how bad an even number is: `warning` (the default; two are an error), `groups` (members vote in groups of
 #             three or so, so that only two are an error), or `info`
 # leaves      whether a member that stops in order leaves the group, which then counts anew
@@ -23,11 +25,13 @@
 - name: etcd
   images: [etcd, etcd-development]
   without: [etcdctl, etcdutl, grpc-proxy, gateway]
+  peers: [CLUSTER, CONFIG_FILE, DISCOVERY, PEER]
   source: https://etcd.io/docs/v3.5/faq/
 
 - name: ZooKeeper
   images: [zookeeper, cp-zookeeper, kubernetes-zookeeper, k8szk]
   without: [zkCli.sh, zookeeper-shell]
+  peers: [CFG_EXTRA, MY_ID, SERVER]
   source: https://zookeeper.apache.org/doc/r3.9.2/zookeeperAdmin.html
 
 - name: Consul
@@ -57,11 +61,13 @@
   images: [mongo, mongodb, mongodb-community-server, mongodb-enterprise-server, percona-server-mongodb]
   flags: [--replSet, MONGODB_REPLICA_SET_NAME, MONGODB_REPLICA_SET_MODE]
   without: [mongosh, mongos, mongodump, MONGODB_REPLICA_SET_MODE=arbiter, MONGODB_REPLICA_SET_MODE=hidden]
+  group: [--replSet, MONGODB_REPLICA_SET_NAME]
   source: https://www.mongodb.com/docs/manual/core/replica-set-elections/
 
 - name: RabbitMQ
   images: [rabbitmq, rabbitmq-server]
   without: [rabbitmqctl, rabbitmqadmin]
+  peers: [CLUSTER, COOKIE, ERL_ARGS, K8S, NODENAME, NODE_NAME]
   even: info
   source: https://www.rabbitmq.com/docs/quorum-queues
 
@@ -77,11 +83,12 @@
 - name: Elasticsearch
   images: [elasticsearch, elasticsearch-oss, elasticsearch-wolfi]
   role:
-    settings: [node.roles, -Enode.roles, ELASTICSEARCH_NODE_ROLES, node.master, -Enode.master]
+    settings: [node.roles, -Enode.roles, ELASTICSEARCH_NODE_ROLES, ES_SETTING_NODE_ROLES, node.master, -Enode.master]
     voting: [master, "true"]
     default: true
     files: [elasticsearch.yml, elasticsearch/config, etc/elasticsearch]
-  without: [discovery.type=single-node, -Ediscovery.type=single-node]
+  without: [discovery.type=single-node, -Ediscovery.type=single-node, ES_SETTING_DISCOVERY_TYPE=single-node]
+  group: [cluster.name, -Ecluster.name, ELASTICSEARCH_CLUSTER_NAME, ES_SETTING_CLUSTER_NAME]
   names: [data, ingest, client, coordinating, hot, warm, cold, frozen, ml, transform]
   source: https://www.elastic.co/guide/en/elasticsearch/reference/8.15/modules-discovery-quorums.html
 
@@ -93,6 +100,7 @@
     default: true
     files: [opensearch.yml, opensearch/config, etc/opensearch]
   without: [discovery.type=single-node]
+  group: [cluster.name, -Ecluster.name, OPENSEARCH_CLUSTER_NAME]
   names: [data, ingest, client, coordinating, hot, warm, cold, ml, search]
   source: https://docs.opensearch.org/docs/latest/tuning-your-cluster/
 

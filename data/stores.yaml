@@ -14,6 +14,9 @@
 # begins_in   where those write to as long as nobody names a folder, in words
 # variables   variables of `env` that name another folder
 # flags       arguments that do
+# apart       settings with which each server takes a folder of its own there
+# by_host     variables without which the official image calls the folder after its host, which is the pod
+#             Source: docker-library/docs, `rabbitmq/content.md`, "Running the daemon"
 # without     none of these may be among the words of the command: other programs of the image, and modes without a folder
 # waits       whether a second one runs on for half a minute or more while it waits for the lock of the first. Those that end at
 #             once may never be seen running.
@@ -103,6 +106,7 @@
   servers: [elasticsearch]
   folders: [/usr/share/elasticsearch/data, /bitnami/elasticsearch]
   variables: [path.data]
+  apart: [node.max_local_storage_nodes]
   source: https://github.com/elastic/elasticsearch/issues/22730
 
 - name: OpenSearch
@@ -110,6 +114,7 @@
   servers: [opensearch]
   folders: [/usr/share/opensearch/data, /bitnami/opensearch]
   variables: [path.data]
+  apart: [node.max_local_storage_nodes]
   source: https://github.com/opensearch-project/OpenSearch/blob/main/server/src/main/java/org/opensearch/env/NodeEnvironment.java
 
 - name: ClickHouse
@@ -151,6 +156,7 @@
   images: [kafka, cp-kafka]
   servers: [kafka-server-start, kafka-server-start.sh, run]
   folders: [/var/lib/kafka, /bitnami/kafka]
+  variables: [KAFKA_LOG_DIRS, KAFKA_CFG_LOG_DIRS]
   partner: {name: ZooKeeper, variable: ZOOKEEPER_CONNECT}
   source: https://github.com/getsentry/self-hosted/issues/1655
 
@@ -181,6 +187,7 @@
   servers: [rabbitmq-server]
   folders: [/var/lib/rabbitmq, /bitnami/rabbitmq]
   variables: [RABBITMQ_MNESIA_DIR, RABBITMQ_MNESIA_BASE]
+  by_host: [RABBITMQ_NODENAME, RABBITMQ_MNESIA_DIR, HOSTNAME]
   without: [rabbitmqctl, rabbitmqadmin, rabbitmq-diagnostics]
   expendable: true
   source: https://www.rabbitmq.com/docs/clustering

@@ -39,6 +39,7 @@ pub use numbers::surge::{HeldClaim, Topology};
 pub use numbers::twice::{Need, Obstacle, Twice};
 pub(crate) use platform::beside::Beside;
 pub use platform::beside::{Command, Repositories, Repository, is_dockerfile, is_script};
+pub(crate) use platform::budgets::makes_budgets;
 pub use platform::deaf::{DeafProgram, Interpreter};
 pub use platform::evict::{MisplacedEvict, Veto};
 pub use platform::features::{Availability, FEATURES, Feature};
@@ -172,6 +173,8 @@ pub struct Cluster<'o> {
     owner: Owner,
     /// Whether Helm has made these objects.
     is_chart: bool,
+    /// Budgets of other kinds; found when first asked for.
+    other_budgets: OnceLock<Vec<u32>>,
     /// Whether whoever installs it has to give values that are empty here.
     awaits_values: bool,
     /// What would be made of these objects, if it could be built.
@@ -309,6 +312,7 @@ impl<'o> Cluster<'o> {
             probed_programs: OnceLock::new(),
             namespaces: OnceLock::new(),
             is_chart: false,
+            other_budgets: OnceLock::new(),
             awaits_values: false,
             above: Above::default(),
             owner: Owner::default(),

@@ -115,8 +115,9 @@ impl Cluster<'_> {
 
     /// `spec.replicas` as each apply sets it again.
     pub fn replicas_applied<'c>(&self, workload: WorkloadRef<'c>) -> Option<&'c Spanned<i64>> {
-        let is_once =
-            workload.object.metadata.annotations.value("kustomize.toolkit.fluxcd.io/ssa") == Some("IfNotPresent");
+        let says = |key, value| workload.object.metadata.annotations.value(key) == Some(value);
+        let is_once = says("kustomize.toolkit.fluxcd.io/ssa", "IfNotPresent")
+            || says("client.lifecycle.config.k8s.io/mutation", "ignore");
         let is_left = self.left_scales.contains(&workload.id) || is_once || workload.takes_source_capacity();
         self.replicas_written(workload).filter(|_| !is_left)
     }
@@ -170,6 +171,7 @@ impl Cluster<'_> {
         !self.is_open
             && !self.may_lack(workload.id, "PodDisruptionBudget")
             && self.relations.budgets.certainly_none(workload.id)
+            && !self.may_have_other_budget(workload)
     }
 
     /// Whether several pods of a workload should get a budget, which they do not have.

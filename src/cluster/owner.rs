@@ -26,6 +26,8 @@ pub(super) struct Owner {
     pub(super) gpu_slicer: Option<String>,
     /// Whether Karpenter makes nodes with GPUs for it.
     pub(super) has_gpu_pool: bool,
+    /// The file with a policy that makes budgets in the cluster.
+    pub(super) budget_maker: Option<String>,
     /// What the project's PriorityClasses say.
     pub(super) priorities: Priorities,
     pub(super) with_quota: Quotas,

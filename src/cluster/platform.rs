@@ -3,6 +3,7 @@
 pub(super) mod alone;
 mod asked_again;
 pub(super) mod beside;
+pub(super) mod budgets;
 mod cni;
 pub(super) mod data;
 pub(super) mod deaf;

@@ -90,7 +90,7 @@ const STOP_COMMANDS: &[StopCommand] = &[
         then: Then::Unknown,
     },
     StopCommand {
-        programs: &["shutdown.sh", "kafka-server-stop", "kafka-server-stop.sh"],
+        programs: &["kafka-server-stop", "kafka-server-stop.sh"],
         arguments: Arguments::Any,
         then: Then::Unknown,
     },
@@ -164,12 +164,15 @@ pub(super) fn stop(path: &str, words: &[&str], values: &[Value], helper: &dyn Fn
         _ => {}
     }
     let init_script = path.contains("/init.d/") && arguments.contains(&"stop") && !helper(name);
+    // Many have a script of this name, and what theirs does is not known.
+    let is_of_tomcat = name == "shutdown.sh"
+        && ["catalina", "tomcat", "tomee"].iter().any(|it| path.to_ascii_lowercase().contains(it));
     let command = STOP_COMMANDS
         .iter()
         .find(|command| command.programs.contains(&name) && command.arguments.stop(arguments))
         .filter(|command| !only(command.arguments.beside(arguments), helper))
         .map(|command| command.then)
-        .or(init_script.then_some(Then::Unknown))?;
+        .or((init_script || is_of_tomcat).then_some(Then::Unknown))?;
     let effect = match command {
         Then::AtOnce => stopping(Target::Other, Bounds::exactly(Duration::ZERO), false),
         Then::WhenGone => stopping(Target::Other, Bounds::unknown(), true),

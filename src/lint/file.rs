@@ -11,7 +11,7 @@ use std::ops::Range;
 
 use super::locate;
 use super::worlds::sets::{is_open_set, is_set};
-use crate::cluster::{is_for_users, is_kustomization};
+use crate::cluster::{is_for_users, is_kustomization, makes_budgets};
 use crate::compose::helm;
 use crate::join::{Join, by_parts, in_turn};
 use crate::model::{self, Body, Object, Problem, ProblemKind};
@@ -39,6 +39,8 @@ pub struct File {
     pub(super) slices_gpus: bool,
     /// Whether it has Karpenter make nodes with GPUs.
     pub(super) has_gpu_pool: bool,
+    /// Whether it has a policy that makes budgets.
+    pub(super) makes_budgets: bool,
     /// The charts that Flux or k3s is to release.
     pub(super) releases: Vec<Release>,
     /// The oldest Kubernetes that a chart says it is for.
@@ -124,6 +126,7 @@ fn read_text(id: SourceId, source: Source, text: &str, join: Join<'_>) -> (File,
     }
     file.slices_gpus = classify::slices_gpus(text);
     file.has_gpu_pool = file.objects.iter().any(|object| object.kind.value == "NodePool") && text.contains(".com/gpu");
+    file.makes_budgets = file.objects.iter().any(|object| object.kind.ends_with("Policy")) && makes_budgets(text);
     file.note_outdated(text);
     file.trouble = file.trouble.map(|(offset, reason)| (line_of(text, offset), reason));
     file.objects.shrink_to_fit();
@@ -186,6 +189,7 @@ impl File {
             is_generated: false,
             slices_gpus: false,
             has_gpu_pool: false,
+            makes_budgets: false,
             releases: Vec::new(),
             oldest: None,
             is_deprecated: false,

@@ -35,7 +35,7 @@ use super::worlds::paths::folder_of;
 use super::worlds::world::World;
 use super::worlds::{Fate, Worlds, dropped};
 use super::{File, locate};
-use crate::cluster::{Beside, Cluster, OwnImages, Purposes, Repositories, is_patch, perhaps_own};
+use crate::cluster::{Beside, Cluster, OwnImages, Purpose, Purposes, Repositories, is_patch, perhaps_own};
 use crate::config::{Config, Settings};
 use crate::finding::{Finding, Label};
 use crate::join::{Join, both, by_parts, in_turn};
@@ -149,6 +149,8 @@ impl<'f> Project<'f> {
         let releases = all.clone().flat_map(|file| &file.releases).map(|release| release.name.as_str());
         let slicer = all.clone().filter(|file| file.slices_gpus).map(|file| &file.source.path).min();
         cluster.know_gpus(slicer.cloned(), all.clone().any(|file| file.has_gpu_pool));
+        let makers = all.clone().filter(|file| file.makes_budgets && Purpose::of(&file.source) < Purpose::Aside);
+        cluster.know_budget_maker(makers.map(|file| &file.source.path).min().cloned());
         cluster.know_owner(all.flat_map(|file| &file.objects), releases, join);
         if let Some(worlds) = worlds.filter(|worlds| worlds.has_left_over()) {
             let folder = |id: SourceId| by_id.get(id.0 as usize)?.map(|file| folder_of(file.source.location()));
@@ -417,7 +419,11 @@ pub(super) fn problems_of<'f>(file: &'f File, worlds: Option<&Worlds>) -> impl I
         None | Some(Fate::Part | Fate::Forgotten) => true,
         Some(Fate::Built) => {
             use ProblemKind::{DuplicateKey, Gone, RepeatedKey, Syntax};
-            matches!(problem.kind, Syntax | DuplicateKey | RepeatedKey | Gone { .. }) && !duplicates::is_merged(problem)
+            match problem.kind {
+                Gone { .. } => !worlds.is_some_and(|worlds| worlds.never_prints(file)),
+                Syntax | DuplicateKey | RepeatedKey => !duplicates::is_merged(problem),
+                _ => false,
+            }
         }
         Some(Fate::LeftOut) => false,
     })

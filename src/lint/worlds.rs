@@ -30,7 +30,7 @@ use crate::compose::roots::{self, Recipe, Recipes, Roots};
 use crate::compose::{Open, Rendering};
 use crate::finding::{Finding, Label, Severity};
 use crate::join::Join;
-use crate::model::{Problem, ProblemKind};
+use crate::model::{self, Problem, ProblemKind};
 use crate::rule::{Group, Rule};
 use crate::source::{SourceId, Sources};
 use appliers::Applier;
@@ -154,6 +154,14 @@ impl Worlds {
     /// Whether something is built from a file.
     pub(crate) fn is_input(&self, id: SourceId) -> bool {
         self.all.iter().any(|world| world.rendering.inputs.contains(&id))
+    }
+
+    /// Whether a template is switched off with all known values. That shows by the objects that renderings would keep.
+    pub(super) fn never_prints(&self, file: &File) -> bool {
+        let mut pieces = self.all.iter().flat_map(|world| world.rendering.places.pieces());
+        file.is_template()
+            && file.objects.iter().any(|object| model::relevant(&object.kind.value))
+            && !pieces.any(|piece| piece.place.source == file.id)
     }
 
     /// The locations of those of some files of which not all findings are known: they are broken, of a chart that was not

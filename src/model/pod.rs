@@ -42,6 +42,8 @@ pub struct PodSpec {
     pub host_network: Field<bool>,
     /// `hostPID`
     pub host_pid: Field<bool>,
+    /// `hostname`
+    pub hostname: Field<String>,
     /// `nodeName`
     pub node_name: Field<String>,
     /// `nodeSelector`

@@ -178,6 +178,19 @@ pub(crate) fn never_attaches(driver: &str) -> bool {
 
 /// Whether a storage class or a driver is called after a network's file system: `nfs-client`, `efs.csi.aws.com`.
 pub(crate) fn names_file_system(name: &str) -> bool {
-    const SYSTEMS: &[&str] = &["nfs", "efs", "cephfs", "azurefile", "smb", "cifs", "glusterfs", "filestore", "juicefs"];
+    const SYSTEMS: &[&str] = &[
+        "nfs",
+        "efs",
+        "cephfs",
+        "azurefile",
+        "azureblob",
+        "blob",
+        "smb",
+        "cifs",
+        "glusterfs",
+        "filestore",
+        "gcsfuse",
+        "juicefs",
+    ];
     name.split(|c: char| !c.is_ascii_alphanumeric()).any(|part| SYSTEMS.contains(&part))
 }

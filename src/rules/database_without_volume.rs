@@ -1,6 +1,6 @@
 use crate::cluster::{Cluster, Data, Missed, Store, StrategyKind, WorkloadRef, after_saving};
 use crate::finding::{Finding, Severity};
-use crate::model::WorkloadKind;
+use crate::model::{Volume, WorkloadKind};
 use crate::source::Span;
 
 pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
@@ -9,6 +9,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         let finding = match store.data {
             Data::Nowhere(place) => without(cluster, store, place),
             Data::Missed(volume) => missed(cluster, store, volume),
+            Data::ByName(volume) => by_name(cluster, store, volume),
             _ => continue,
         };
         out.push(finding.about(workload.subject()));
@@ -63,14 +64,7 @@ fn missed(cluster: &Cluster, store: Store<'_>, missed: Missed<'_>) -> Finding {
         Some(variable) => format!("set `{variable}: {}/data`", mounted.trim_end_matches('/')),
         None => mount_at(writes_to),
     };
-    let stops_first = cluster.strategy_of(workload) == StrategyKind::Recreate;
-    let help = match workload.kind {
-        // Then two servers would share it during an update.
-        WorkloadKind::Deployment | WorkloadKind::DeploymentConfig if !stops_first => {
-            cluster.advise_recreate(workload, &format!("{mount}, and "), " in `strategy`")
-        }
-        _ => mount,
-    };
+    let help = taking_turns(cluster, workload, mount);
     let writes_to = if is_folder { format!("`{writes_to}`") } else { writes_to.to_owned() };
     let covered = if is_covered { ", for which containerd makes a volume that ends with the container" } else { "" };
     let finding = Finding::at(
@@ -85,6 +79,30 @@ fn missed(cluster: &Cluster, store: Store<'_>, missed: Missed<'_>) -> Finding {
     match volume {
         Some(volume) => finding.because(volume.place.place(), format!("mounted at `{mounted}`")),
         None => finding,
+    }
+}
+
+fn by_name(cluster: &Cluster, store: Store<'_>, volume: &Volume) -> Finding {
+    let (workload, name, system) = (store.container.workload, store.container.name(), store.system);
+    let message = format!(
+        "the data of {system} in container `{name}` are gone with its pod: their folder is called after the pod, so the next one begins with an empty one"
+    );
+    let step = format!("set `hostname: {name}` in the pod's `spec`");
+    Finding::at(store.container.title(), message)
+        .label("has another name in each pod")
+        .because(volume.place.place(), "keeps the folders of earlier pods, unused")
+        .help(after_saving(&taking_turns(cluster, workload, step)))
+        .severity(Severity::Warning)
+}
+
+/// A step after which two servers would share a folder during an update, with what prevents that.
+fn taking_turns(cluster: &Cluster, workload: WorkloadRef<'_>, step: String) -> String {
+    let stops_first = cluster.strategy_of(workload) == StrategyKind::Recreate;
+    match workload.kind {
+        WorkloadKind::Deployment | WorkloadKind::DeploymentConfig if !stops_first => {
+            cluster.advise_recreate(workload, &format!("{step}, and "), " in `strategy`")
+        }
+        _ => step,
     }
 }
 

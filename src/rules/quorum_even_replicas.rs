@@ -18,7 +18,8 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         let (place, field) =
             autoscaler.map_or((workload.replicas.place(), "replicas"), |autoscaler| autoscaler.minimum_field());
         let (harm, label) = if members == 2 {
-            ("each restart of either stops the group".to_owned(), "no member may fail".to_owned())
+            let end = if quorum.leaves { "a crash" } else { "each restart" };
+            (format!("{end} of either stops the group"), "no member may fail".to_owned())
         } else {
             let less = members - 1;
             (format!("{members} tolerate no more failures than {less}"), format!("{} may fail", quorum.tolerates))
@@ -51,7 +52,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
             }
         };
         out.push(match quorum.even {
-            Even::Warning | Even::Groups if members == 2 => finding.severity(Severity::Error),
+            _ if quorum.needs_all() => finding.severity(Severity::Error),
             Even::Warning => finding,
             Even::Groups | Even::Info => finding.severity(Severity::Info),
         });

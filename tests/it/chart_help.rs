@@ -185,3 +185,27 @@ fn blocks_and_definitions_are_not_mended_as_single_lines() {
     advises(&chart, "wrong-type", "write `tier: \"1\"` (in the values)");
     advises(&chart, "duplicate-key", "not from a definition that a selector includes");
 }
+
+#[test]
+fn no_fix_writes_the_name_of_one_release_among_other_labels() {
+    let Some((chart, write)) = begin_chart("") else { return };
+    let spread = "spec:\n      topologySpreadConstraints:\n        - maxSkew: 1\n          topologyKey: kubernetes.io/hostname\n          \
+                  whenUnsatisfiable: ScheduleAnyway\n      containers: [{name: web, image: example/web:1}]";
+    let web =
+        WEB.replace("spec: {containers: [{name: web, image: example/web:1, ports: [{containerPort: 80}]}]}", spread);
+    for (label, is_fixed) in [("release: '{{ .Release.Name }}'", false), ("tier: front", true)] {
+        write("templates/web.yaml", &web.replace("app: web", &format!("app: web, {label}")));
+        assert_eq!(diff(chart.path(), "spread-selector-mismatch").contains("labelSelector"), is_fixed, "{label}");
+    }
+}
+
+#[test]
+fn a_template_that_is_switched_off_is_not_refused() {
+    let Some((chart, write)) = begin_chart("") else { return };
+    let role = "apiVersion: rbac.authorization.k8s.io/v1beta1\nkind: Role\nmetadata: {name: web}\n";
+    write("templates/web.yaml", &format!("{{{{- if .Values.enabled }}}}\n---\n{role}---\n{WEB}---\n{{{{- end }}}}\n"));
+    for (enabled, found) in [(true, 1), (false, 0)] {
+        write("values.yaml", &format!("enabled: {enabled}\n"));
+        assert_eq!(severities(&chart, "kind-not-served").len(), found);
+    }
+}

@@ -427,3 +427,18 @@ fn no_fix_meets_a_patch_that_is_not_built() {
         assert_eq!(fixes, [is_fixed], "{other}");
     }
 }
+
+#[test]
+fn a_finding_in_a_patch_changes_no_copy_of_its_makers() {
+    let web = "apiVersion: apps/v1\nkind: Deployment\nmetadata: {name: web}\nspec:\n  selector: {matchLabels: {app: web}}\n  \
+               template: {metadata: {labels: {app: web}}, spec: {containers: [{name: web, image: shop.net/web:1}]}}\n---\n\
+               apiVersion: v1\nkind: Service\nmetadata: {name: web}\nspec: {selector: {app: web}, ports: [{port: 80}]}\n";
+    let patch = "apiVersion: apps/v1\nkind: Deployment\nmetadata: {name: web}\nspec:\n  replicas: 3\n";
+    for (folder, is_fixed) in [("upstream", false), ("ours", true)] {
+        let recipe = format!("resources: [{folder}/web.yaml]\npatches: [{{path: more.yaml}}]\n");
+        let files = [("kustomization.yaml", &*recipe), ("more.yaml", patch), (&format!("{folder}/web.yaml"), web)];
+        let config = Config { select: vec!["missing-pdb".to_owned()], ..Config::default() };
+        let report = lint(&files.map(|(path, text)| (path.to_owned(), text.to_owned())), &config);
+        assert_eq!(report.diagnostics[0].finding.fix.is_some(), is_fixed, "{folder}");
+    }
+}

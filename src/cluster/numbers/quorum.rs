@@ -1,83 +1,19 @@
 //! Groups whose members vote: a majority has to be up.
 
-use std::cell::LazyCell;
-use std::sync::LazyLock;
+mod members;
 
 use serde::Deserialize;
 
+use self::members::{Member, has_part};
 use super::arithmetic::quorum_tolerance;
-use crate::cluster::platform::data::rows;
-use crate::cluster::platform::image::{Image, is_sidecar};
+use crate::cluster::platform::image::Image;
 use crate::cluster::relations::select::Match;
 use crate::cluster::{Cluster, WorkloadRef};
-use crate::model::{Container, Mount};
 use crate::source::Span;
-
-static SYSTEMS: LazyLock<Vec<System>> = LazyLock::new(|| rows(include_str!("../../../data/quorum.yaml")));
-
-/// Parts of names that mark what belongs to a group without voting in it.
-const BYSTANDERS: &[&str] = &[
-    "proxy",
-    "client",
-    "exporter",
-    "operator",
-    "ui",
-    "agent",
-    "injector",
-    "backup",
-    "restore",
-    "dashboard",
-    "observer",
-    "arbiter",
-    "metrics",
-    "sidecar",
-];
 
 /// How the flags and variables end that list the members of a group.
 const LISTS: &[&str] =
     &["--initial-cluster", "--join", "ETCD_INITIAL_CLUSTER", "QUORUM_VOTERS", "ZOO_SERVERS", "initial_master_nodes"];
-
-/// A row of `data/quorum.yaml`, where its fields are explained.
-#[derive(Deserialize)]
-#[serde(deny_unknown_fields)]
-struct System {
-    name: String,
-    images: Vec<String>,
-    #[serde(default)]
-    flags: Vec<String>,
-    #[serde(default)]
-    also: Vec<String>,
-    in_files: Option<String>,
-    inline: Option<Inline>,
-    role: Option<Role>,
-    #[serde(default)]
-    without: Vec<String>,
-    #[serde(default)]
-    names: Vec<String>,
-    #[serde(default)]
-    even: Even,
-    #[serde(default)]
-    leaves: bool,
-    #[cfg_attr(not(test), expect(dead_code, reason = "for people, and for the test that each row has one"))]
-    source: String,
-}
-
-#[derive(Deserialize)]
-#[serde(deny_unknown_fields)]
-struct Inline {
-    variables: Vec<String>,
-    says: Vec<String>,
-}
-
-#[derive(Deserialize)]
-#[serde(deny_unknown_fields)]
-struct Role {
-    settings: Vec<String>,
-    voting: Vec<String>,
-    default: bool,
-    #[serde(default)]
-    files: Vec<String>,
-}
 
 /// How bad an even number of members is.
 #[derive(Copy, Clone, Debug, Default, PartialEq, Eq, Deserialize)]
@@ -112,7 +48,7 @@ pub struct Quorum {
 impl Quorum {
     /// Whether none of its members may be away, so that nothing is won by letting them go one after another.
     pub fn needs_all(&self) -> bool {
-        self.tolerates == 0 && self.even != Even::Info
+        self.tolerates == 0 && self.even != Even::Info && !self.leaves
     }
 }
 
@@ -157,7 +93,7 @@ impl Cluster<'_> {
 
     /// How many replicas of a workload can lose one and still answer: two, but three where they vote.
     pub fn fewest_to_lose_one(&self, workload: WorkloadRef<'_>) -> i64 {
-        let votes = self.system_of(workload).is_some_and(|(votes, _)| votes == Match::Yes);
+        let votes = self.member_of(workload).is_some_and(|member| member.votes == Match::Yes);
         if votes { 3 } else { 2 }
     }
 
@@ -175,8 +111,9 @@ impl Cluster<'_> {
         }
         let replicas = self.replicas_of(workload);
         let members = replicas.declared.max(replicas.lowest).filter(|members| *members > 1)?;
-        let (votes, system) = self.system_of(workload)?;
-        let votes = if self.has_members_elsewhere(workload, members) { Match::Unknown } else { votes };
+        let member = self.member_of(workload).filter(|member| !member.knows_no_peers())?;
+        let Member { votes, system, .. } = member;
+        let votes = if self.has_members_elsewhere(&member, members) { Match::Unknown } else { votes };
         // An arbiter votes, too.
         let images = |workload: WorkloadRef<'_>| {
             let images =
@@ -199,7 +136,8 @@ impl Cluster<'_> {
     }
 
     /// Whether the pods of a workload are only a part of their group: one for each zone, or for each cluster.
-    fn has_members_elsewhere(&self, workload: WorkloadRef<'_>, own: i64) -> bool {
+    fn has_members_elsewhere(&self, member: &Member<'_>, own: i64) -> bool {
+        let workload = member.container.workload;
         let name = workload.object.name();
         let lists_others = |word: &String| {
             let list = word.split_once('=').filter(|(key, _)| LISTS.iter().any(|end| key.ends_with(end)));
@@ -208,29 +146,13 @@ impl Cluster<'_> {
                 && members().any(|it| !it.contains(name) && !it.contains('$'))
         };
         let is_fellow = |other: WorkloadRef<'_>| {
+            let has_same_service =
+                workload.service_name.known().is_some_and(|it| other.service_name.known() == Some(it));
             other.object.name() != name
-                && workload.service_name.known().is_some_and(|it| other.service_name.known() == Some(it))
-                && self.system_of(other).is_some()
+                && self.member_of(other).is_some_and(|fellow| has_same_service || member.is_grouped_with(&fellow))
         };
-        self.containers(workload).any(|it| words(it.container).iter().any(lists_others))
+        self.containers(workload).any(|it| self.settings_of(it).iter().any(lists_others))
             || self.neighbours_of(workload.object).any(is_fellow)
-    }
-
-    fn system_of(&self, workload: WorkloadRef<'_>) -> Option<(Match, &'static System)> {
-        self.containers(workload).find_map(|container| {
-            let (votes, system) =
-                voting_as(container.container, workload).filter(|_| !is_sidecar(container.container))?;
-            let is_off = |word: &String| {
-                let files = self.mounted_files(container);
-                let may_say = |text: &str| text.contains(word) || text.contains("include");
-                let flags = system.also.iter().filter(|flag| container.words().flatten().any(|it| says(it, flag)));
-                // The only flag is the one that names the file.
-                flags.count() == 1
-                    && files.iter().any(|file| container.words().flatten().any(|it| it.ends_with(&file.path)))
-                    && !files.iter().any(|file| may_say(&file.text.value))
-            };
-            (!system.in_files.as_ref().is_some_and(is_off)).then_some((votes, system))
-        })
     }
 }
 
@@ -243,71 +165,6 @@ impl WorkloadRef<'_> {
     }
 }
 
-/// The system that a container is a voting member of, or may be.
-fn voting_as(container: &Container, workload: WorkloadRef<'_>) -> Option<(Match, &'static System)> {
-    let reference = Image::parse(container.image()?);
-    let image = reference.name;
-    let words = LazyCell::new(|| words(container));
-    // Some build images of their own; a StatefulSet or its container is then named after what it runs.
-    let own = if workload.is_stateful() { [container.name(), workload.object.name()] } else { [image; 2] };
-    let folder_and_name = reference.last(2);
-    let called = |name: &String| name == image || name == folder_and_name || own.contains(&name.as_str());
-    let of_system = |system: &&System| system.images.iter().any(called);
-    SYSTEMS.iter().filter(of_system).find_map(|system| {
-        let named = |part: &str| has_part(workload.object.name(), part) || has_part(container.name(), part);
-        let has = |wanted: &String| words.iter().any(|word| says(word, wanted));
-        let bystander = BYSTANDERS.iter().copied().chain(system.names.iter().map(String::as_str)).any(named);
-        let is_member = !bystander
-            && !system.without.iter().any(has)
-            && (system.also.is_empty() || system.also.iter().any(has))
-            && (system.flags.is_empty()
-                || system.flags.iter().any(has)
-                || system.inline.as_ref().is_some_and(|inline| says_inline(inline, container)));
-        let votes = || system.role.as_ref().map_or(Match::Yes, |role| votes_in(role, &words, &container.mounts));
-        Some((is_member.then(votes).filter(|votes| *votes != Match::No)?, system))
-    })
-}
-
-fn says_inline(inline: &Inline, container: &Container) -> bool {
-    let variables = container.env.iter().filter(|entry| inline.variables.contains(&entry.name));
-    variables.filter_map(|entry| entry.value.as_ref()).any(|value| {
-        let dense: String = value.split_whitespace().collect();
-        inline.says.iter().any(|text| dense.contains(text))
-    })
-}
-
-fn votes_in(role: &Role, words: &[String], mounts: &[Mount]) -> Match {
-    let value = words.iter().find_map(|word| {
-        let (name, value) = word.split_once('=')?;
-        role.settings.iter().any(|setting| setting == name).then_some(value)
-    });
-    let is_mounted =
-        |file: &String| mounts.iter().any(|mount| mount.path.trim_end_matches('/').ends_with(file.as_str()));
-    match value {
-        Some(value) if role.voting.iter().any(|voting| value.contains(voting.as_str())) => Match::Yes,
-        None if role.default && role.files.iter().any(is_mounted) => Match::Unknown,
-        None if role.default => Match::Yes,
-        _ => Match::No,
-    }
-}
-
-/// The words of the command and the arguments, and the variables as `NAME=value`.
-fn words(container: &Container) -> Vec<String> {
-    let words = container.words().flatten().flat_map(str::split_whitespace).map(str::to_owned);
-    let variables = container.env.iter().map(|entry| match &entry.value {
-        Some(value) => format!("{}={value}", entry.name),
-        None => format!("{}=", entry.name),
-    });
-    words.chain(variables).collect()
-}
-
-/// Whether a word is a flag, or a program under any path, or sets a variable.
-fn says(word: &str, wanted: &str) -> bool {
-    word == wanted
-        || word.rsplit('/').next() == Some(wanted)
-        || word.strip_prefix(wanted).is_some_and(|rest| rest.starts_with('='))
-}
-
 /// Whether a text has a pod's name in it, and not as a part of a longer one.
 fn names_pod(text: &str, pod: &str) -> bool {
     let is_part = |letter: Option<char>| letter.is_some_and(|letter| letter.is_ascii_alphanumeric() || letter == '-');
@@ -318,33 +175,13 @@ fn names_pod(text: &str, pod: &str) -> bool {
     })
 }
 
-fn has_part(name: &str, part: &str) -> bool {
-    name.split(['-', '_', '.', '/']).any(|own| own == part)
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
 
     #[test]
-    fn the_list_can_be_read() {
-        let systems: Vec<System> = serde_yaml::from_str(include_str!("../../../data/quorum.yaml")).unwrap();
-        assert_eq!(systems.len(), SYSTEMS.len());
-        for system in &systems {
-            assert!(!system.images.is_empty() && system.source.starts_with("https://"), "{}", system.name);
-        }
-    }
-
-    #[test]
     fn pods_are_told_from_others_whose_names_are_longer() {
         assert!(names_pod("1@zk-0.zk:9093,2@zk-1.zk:9093", "zk-1") && names_pod("zk-1", "zk-1"));
         assert!(!names_pod("my-zk-1.zk zk-10 zk-1-log", "zk-1"));
-    }
-
-    #[test]
-    fn words_are_flags_programs_or_variables() {
-        assert!(says("-server", "-server") && says("-bootstrap-expect=3", "-bootstrap-expect"));
-        assert!(says("/usr/local/bin/etcdctl", "etcdctl") && says("VAULT_RAFT_NODE_ID=", "VAULT_RAFT_NODE_ID"));
-        assert!(!says("-retry-join=consul-server", "-server"));
     }
 }

@@ -50,8 +50,14 @@ impl Cluster<'_> {
     }
 
     /// The node that all pods of a workload have to run on, by `nodeName`, `nodeSelector` or a required affinity.
-    /// Several terms of an affinity are alternatives.
+    /// A virtual kubelet is no such node: it stands for a cloud's service, and nobody drains it.
     pub fn pin_of<'c>(&'c self, workload: WorkloadRef<'c>) -> Option<Pin<'c>> {
+        let is_virtual = |node: &str| ["virtual-kubelet", "virtual-node"].iter().any(|start| node.starts_with(start));
+        self.named_node(workload).filter(|pin| !pin.node.is_some_and(is_virtual))
+    }
+
+    /// Several terms of an affinity are alternatives.
+    fn named_node<'c>(&'c self, workload: WorkloadRef<'c>) -> Option<Pin<'c>> {
         let spec = &self.template_of(workload)?.spec;
         if let Some(place) = spec.node_name.place() {
             let node = spec.node_name.known().map(String::as_str);

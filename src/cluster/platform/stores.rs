@@ -43,6 +43,9 @@ pub enum Data<'c> {
     /// Gone with the pod, although there is a volume: that is where images of another maker keep their data, or
     /// above a volume of the image.
     Missed(Missed<'c>),
+    /// Gone with the pod, although they are on this volume: in a folder that is called after the pod, which the next one does
+    /// not look into.
+    ByName(&'c Volume),
     /// Gone with the pod; the place says so, unless there is no volume at all.
     Nowhere(Option<Span>),
     /// Only known later.
@@ -74,8 +77,7 @@ impl Store<'_> {
     /// The folder that it writes to, where its container or the maker of its image tells.
     pub fn folder(&self) -> Option<&str> {
         let (container, system) = (self.container, system_of(self.container)?);
-        let volumes = &container.workload.body.template.as_ref()?.spec.volumes;
-        let usual = || system.home(&Image::parse(container.image()?)).filter(|_| !has_settings(container, volumes));
+        let usual = || system.home(&Image::parse(container.image()?)).filter(|_| !has_settings(container));
         named_folders(container, system).pop().or_else(usual).filter(|it| it.starts_with('/') && !it.contains('$'))
     }
 
@@ -144,7 +146,7 @@ impl Cluster<'_> {
         let store = self.store_of(workload)?;
         let ends = match store.data {
             Data::Nowhere(_) => !store.expendable && !workload.is_arbiter(),
-            Data::Missed(_) => true,
+            Data::Missed(_) | Data::ByName(_) => true,
             Data::Shared { .. } | Data::Own | Data::Unknown => false,
         };
         let replicas = self.replicas_of(workload);
@@ -188,7 +190,14 @@ impl Cluster<'_> {
             outer.volume.as_ref().and_then(volume_of).is_some_and(|volume| !lasts(volume))
                 && mounts.clone().any(|inner| inner.path.strip_suffix("/data") == Some(&outer.path))
         };
-        let used = mounts.clone().find(|mount| is_used(&mount.path) && !holds_others(mount));
+        // In whichever order they are written, a part of the folder does not stand for it, unless that is for the data.
+        let is_part = |inner: &Mount| {
+            !is_called_for_data(&inner.path)
+                && mounts
+                    .clone()
+                    .any(|outer| outer.path.len() < inner.path.len() && is_within(&inner.path, &outer.path))
+        };
+        let used = mounts.clone().find(|mount| is_used(&mount.path) && !holds_others(mount) && !is_part(mount));
         let Some(mount) = used.or_else(|| mounts.next()) else {
             let elsewhere = volumes.iter().any(lasts) || container.workload.claim_templates > 0;
             let missed = || official.and_then(|image| mounted_elsewhere(container, system, &image, volumes));
@@ -199,9 +208,8 @@ impl Cluster<'_> {
         if volume.is_none_or(lasts)
             && let Some(writes_to) = home_beside(&mount.path).or(covered)
         {
-            let may_be_told = names(container, &mount.path)
-                || has_settings(container, volumes)
-                || covered.is_some() && container.env_from;
+            let may_be_told =
+                names(container, &mount.path) || has_settings(container) || covered.is_some() && container.env_from;
             let variable = system.variables.first().map(String::as_str);
             let missed = Missed { volume, mounted: &mount.path, writes_to, variable, is_covered: covered.is_some() };
             return if may_be_told { Data::Unknown } else { Data::Missed(missed) };
@@ -226,7 +234,16 @@ impl Cluster<'_> {
             Storage::Temporary => Data::Nowhere(Some(volume.place.place())),
             Storage::Files => Data::Unknown,
             // A variable may be the pod's name.
-            _ if below.contains('$') => Data::Unknown,
+            _ if below.contains('$') || names_by_variable(container, &mount.path) => Data::Unknown,
+            _ if system.apart.iter().any(|name| is_set(container, name)) => Data::Own,
+            _ if official.is_some() && system.goes_by_pod(container) => {
+                let may_be_told = has_settings(container) || container.env_from;
+                match (may_be_told, workload.is_stateful()) {
+                    (true, _) => Data::Unknown,
+                    (false, true) => Data::Own,
+                    (false, false) => Data::ByName(volume),
+                }
+            }
             Storage::Claim | Storage::HostPath(_) | Storage::Other => {
                 Data::Shared { volume, part: mount.sub_path.as_deref(), below }
             }
@@ -262,8 +279,7 @@ fn mounted_elsewhere<'c>(
     };
     let words = || container.words().flatten();
     let has_options = words().any(may_name_it) || words().next().is_some_and(|first| first.starts_with("$("));
-    let may_be_told =
-        names(container, &mount.path) || has_settings(container, volumes) || container.env_from || has_options;
+    let may_be_told = names(container, &mount.path) || has_settings(container) || container.env_from || has_options;
     let variable = system.variables.first().map(String::as_str);
     (volume.is_none_or(lasts) && !may_be_told).then_some(Missed {
         volume,
@@ -304,21 +320,46 @@ fn names(container: ContainerRef<'_>, folder: &str) -> bool {
     container.words().flatten().chain(values).any(|text| text.contains(folder))
 }
 
+/// Whether an argument names a folder below another one with a variable in it: `server /data/$(POD_NAME)`.
+fn names_by_variable(container: ContainerRef<'_>, folder: &str) -> bool {
+    let start = format!("{}/", folder.trim_end_matches('/'));
+    let mut words = container.words().flatten().flat_map(str::split_whitespace);
+    words.any(|word| word.split_once(&start).is_some_and(|(_, below)| below.contains('$')))
+}
+
+/// Whether a container has a variable, or an argument that sets the same.
+fn is_set(container: ContainerRef<'_>, name: &str) -> bool {
+    container.env.iter().any(|entry| entry.name == name) || container.words().flatten().any(|word| word.contains(name))
+}
+
 /// Whether a container has settings that nobody here reads, or a start of its own: either may name another folder.
-fn has_settings(container: ContainerRef<'_>, volumes: &[Volume]) -> bool {
-    let container = container.container;
-    let is_file = |volume: &Volume| volume.storage == Storage::Files;
-    let mut mounted = container.mounts.iter().filter_map(|mount| mount.volume.as_ref());
-    !container.config_env.is_empty()
-        || container.command.is_some()
-        || mounted.any(|name| volumes.iter().any(|volume| volume.name.known() == Some(name) && is_file(volume)))
+fn has_settings(container: ContainerRef<'_>) -> bool {
+    !container.config_env.is_empty() || container.command.is_some() || container.mounts_files()
+}
+
+impl ContainerRef<'_> {
+    /// Whether it has files of a ConfigMap or a Secret.
+    pub(in crate::cluster) fn mounts_files(&self) -> bool {
+        let volumes = self.workload.template.iter().flat_map(|template| &template.spec.volumes);
+        let mut names = volumes.filter(|volume| volume.storage == Storage::Files).map(|volume| volume.name.known());
+        names.any(|name| name.is_some() && self.mounts.iter().any(|mount| mount.volume.as_ref() == name))
+    }
 }
 
 /// Whether a path is a server's folder, or lies in it and is not called after what servers keep beside their data.
 fn may_hold_data(path: &str, folder: &str) -> bool {
-    const BESIDE: &[&str] = &["archive", "backup", "cert", "dump", "log", "ssl", "tls", "wal"];
+    const BESIDE: &[&str] = &[
+        "archive", "backup", "cert", "dump", "import", "log", "plugin", "schema", "snapshot", "ssl", "tls", "user_",
+        "wal",
+    ];
     let below = path.strip_prefix(folder.trim_end_matches('/')).unwrap_or("");
     is_within(path, folder) && !BESIDE.iter().any(|word| below.contains(word))
+}
+
+/// Whether a folder is called as those are in which servers keep their data, within a larger one.
+fn is_called_for_data(path: &str) -> bool {
+    let name = path.trim_end_matches('/').rsplit('/').next().unwrap_or(path);
+    name.contains("data") || ["db", "docker", "mnesia"].contains(&name) || name.parse::<u32>().is_ok()
 }
 
 /// Whether a path is a folder, or lies in it.

@@ -1,4 +1,4 @@
-//! Services for one pod of a StatefulSet.
+//! Services for single pods of a StatefulSet.
 
 use super::near_miss::resembles;
 use crate::cluster::platform::run_time::may_come_later;
@@ -65,6 +65,13 @@ impl Cluster<'_> {
         let first = set.first_ordinal.or(0)?;
         let last = first.saturating_add(count).saturating_sub(1);
         (!(first..=last).contains(&ordinal)).then_some(MissedMember::Ordinal(set, asked, [first, last]))
+    }
+
+    /// The Service by which the pods of a StatefulSet find one another, where it only names those that are Ready.
+    pub fn hides_unready_peers<'c>(&'c self, workload: WorkloadRef<'c>) -> Option<Of<'c, Service>> {
+        let name = workload.service_name.known().filter(|_| self.replicas_of(workload).lowest > Some(1))?;
+        let mut services = self.services_of(workload);
+        services.find(|it| it.object.name() == name && it.is_headless() && it.publishes_not_ready().is_none())
     }
 
     /// Whether nothing can make the StatefulSet of a name for a Service: no manifest, no template, no operator.

@@ -41,6 +41,9 @@ impl Cluster<'_> {
         if self.has_unread_budget(workload) {
             return (format!("{help}, unless a template makes one for them"), None);
         }
+        if let Some(file) = &self.owner.budget_maker {
+            return (format!("{help}, unless the policy in `{file}` makes one for them"), None);
+        }
         if self.has_canary(workload.object, workload.object.name()) {
             return (format!("{help} as Flagger labels those that serve, with `{PRIMARY}` behind the name"), None);
         }

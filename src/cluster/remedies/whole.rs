@@ -87,7 +87,7 @@ impl Cluster<'_> {
         let settings: Vec<Setting<'_>> = repair.changes.iter().flat_map(settings).collect();
         let Some(place) = settings.first().map(|setting| setting.base) else { return true };
         // Nobody knows what a release will be called.
-        if matches!(settings.as_slice(), [only] if OF_RELEASE.contains(&only.key)) && self.awaits_values {
+        if self.awaits_values && settings.iter().any(|setting| OF_RELEASE.contains(&setting.key)) {
             return false;
         }
         let scales = settings.iter().any(|setting| setting.key.starts_with("minReplica"));

@@ -17,7 +17,8 @@ pub(super) fn settle<'f>(
 ) {
     for diagnostic in diagnostics.iter_mut().filter(|diagnostic| !diagnostic.is_live) {
         let finding = &mut diagnostic.finding;
-        if file(finding.span.source).is_some_and(is_copied) {
+        let changed = finding.repair.iter().flat_map(|repair| &repair.changes).map(Change::base);
+        if changed.chain([finding.span]).any(|place| file(place.source).is_some_and(is_copied)) {
             let wishes = diagnostic.built.as_mut().map(|built| std::mem::take(&mut built.wishes)).unwrap_or_default();
             if finding.repair.take().is_some() || !wishes.is_empty() {
                 finding.by_hand = Some("the file was copied from its makers, and their next version would undo it");

@@ -66,6 +66,11 @@ impl<'r, 't> Fields<'r, 't> {
         self.read(name, |reader, at| reader.string(at, placeholder::in_text))
     }
 
+    /// The same where the API server takes an empty one for none.
+    pub(in crate::model) fn filled(&self, name: &str) -> Field<String> {
+        Some(self.text(name)).filter(|text| !text.known().is_some_and(String::is_empty)).unwrap_or_default()
+    }
+
     /// The same where only small letters may stand, so that `APP_NAME` is a placeholder, too.
     pub(in crate::model) fn name(&self, name: &str) -> Field<String> {
         self.read(name, |reader, at| {

@@ -75,9 +75,8 @@ pub(super) fn pod_spec(reader: &Reader, at: At<'_>) -> PodSpec {
         share_process_namespace: fields.boolean("shareProcessNamespace"),
         host_network: fields.boolean("hostNetwork"),
         host_pid: fields.boolean("hostPID"),
-        node_name: Some(fields.text("nodeName"))
-            .filter(|it| !it.known().is_some_and(String::is_empty))
-            .unwrap_or_default(),
+        hostname: fields.filled("hostname"),
+        node_name: fields.filled("nodeName"),
         node_selector: fields.labels("nodeSelector"),
         node_terms: nodes.as_ref().map(node_terms).unwrap_or_default(),
         node_wishes: nodes.as_ref().map(node_wishes).unwrap_or_default(),
@@ -345,7 +344,7 @@ fn container_port(fields: &Fields<'_, '_>) -> ContainerPort {
         port: fields.int("containerPort"),
         host_port: fields.int("hostPort"),
         host_ip: fields.text("hostIP"),
-        protocol: fields.text("protocol"),
+        protocol: fields.filled("protocol"),
     }
 }
 

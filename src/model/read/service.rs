@@ -47,7 +47,7 @@ fn port(fields: &Fields<'_, '_>) -> ServicePort {
             Field::Set(target) if matches!(&target.value, PortRef::Name(name) if name.is_empty()) => Field::Absent,
             target => target,
         },
-        protocol: fields.text("protocol"),
+        protocol: fields.filled("protocol"),
     }
 }
 

@@ -6,7 +6,7 @@ use std::path::Path;
 use crate::cli::beside::read;
 use crate::cli::called::is_of_tasks;
 use crate::cli::paths::name_of;
-use crate::cluster::is_kustomization;
+use crate::cluster::{is_kustomization, makes_budgets};
 use crate::model::may_meet_a_fix;
 use crate::policy::Version;
 use crate::report::Diagnostic;
@@ -112,7 +112,7 @@ pub(super) fn is_unit_test(text: &str) -> bool {
 pub(super) fn effects(file: &Path, text: &str, is_rendered: bool) -> Vec<Effect> {
     let has = |word: &str| text.contains(word);
     let name = name_of(file);
-    if has("kyverno.io/") && has("generate:") && has("kind: PodDisruptionBudget") {
+    if makes_budgets(text) {
         return vec![Effect::Budgets];
     }
     if has("kind: AppProject") && forbids_budgets(text) {

@@ -35,6 +35,10 @@ pub(super) struct System {
     #[serde(default)]
     pub(super) flags: Vec<String>,
     #[serde(default)]
+    pub(super) apart: Vec<String>,
+    #[serde(default)]
+    by_host: Vec<String>,
+    #[serde(default)]
     without: Vec<String>,
     #[serde(default)]
     pub(super) waits: bool,
@@ -82,6 +86,14 @@ impl OwnVolume {
 }
 
 impl System {
+    /// Whether the official image calls its folder after the pod, as nothing gives the server or its host a name.
+    pub(super) fn goes_by_pod(&self, container: ContainerRef<'_>) -> bool {
+        let spec = container.workload.template.as_ref().map(|template| &template.spec);
+        !self.by_host.is_empty()
+            && !container.env.iter().any(|entry| self.by_host.contains(&entry.name))
+            && spec.is_some_and(|spec| spec.hostname.is_absent() && spec.host_network.or(false) == Some(false))
+    }
+
     /// Where an image keeps its data, if a path is where only those of other makers do: a folder, or words for it.
     pub(super) fn home_beside(&'static self, image: &Image<'_>, path: &str) -> Option<&'static str> {
         self.home(image).filter(|home| is_within(home, "/bitnami") != is_within(path, "/bitnami"))

@@ -1,0 +1,237 @@
+//! Which containers are members of a system that votes, by their images and settings.
+
+use std::sync::LazyLock;
+
+use serde::Deserialize;
+
+use super::Even;
+use crate::cluster::platform::data::rows;
+use crate::cluster::platform::image::{Image, is_sidecar};
+use crate::cluster::relations::select::Match;
+use crate::cluster::{Cluster, ContainerRef, WorkloadRef};
+use crate::model::{Container, Mount};
+
+static SYSTEMS: LazyLock<Vec<System>> = LazyLock::new(|| rows(include_str!("../../../../data/quorum.yaml")));
+
+/// Parts of names that mark what belongs to a group without voting in it.
+const BYSTANDERS: &[&str] = &[
+    "proxy",
+    "client",
+    "exporter",
+    "operator",
+    "ui",
+    "agent",
+    "injector",
+    "backup",
+    "restore",
+    "dashboard",
+    "observer",
+    "arbiter",
+    "metrics",
+    "sidecar",
+];
+
+/// What the halves of one group are called that has a workload for each.
+const HALVES: &[&str] = &["master", "primary", "replica", "replicas", "secondary", "slave"];
+
+/// Makers whose images know of no peers by themselves, like the official ones.
+const MAKERS: &[&str] = &["bitnami", "bitnamilegacy", "confluentinc", "coreos"];
+
+/// A row of `data/quorum.yaml`, where its fields are explained.
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(super) struct System {
+    pub(super) name: String,
+    images: Vec<String>,
+    #[serde(default)]
+    flags: Vec<String>,
+    #[serde(default)]
+    also: Vec<String>,
+    in_files: Option<String>,
+    inline: Option<Inline>,
+    role: Option<Role>,
+    #[serde(default)]
+    without: Vec<String>,
+    #[serde(default)]
+    names: Vec<String>,
+    #[serde(default)]
+    group: Vec<String>,
+    #[serde(default)]
+    peers: Vec<String>,
+    #[serde(default)]
+    pub(super) even: Even,
+    #[serde(default)]
+    pub(super) leaves: bool,
+    #[cfg_attr(not(test), expect(dead_code, reason = "for people, and for the test that each row has one"))]
+    source: String,
+}
+
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+struct Inline {
+    variables: Vec<String>,
+    says: Vec<String>,
+}
+
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+struct Role {
+    settings: Vec<String>,
+    voting: Vec<String>,
+    default: bool,
+    #[serde(default)]
+    files: Vec<String>,
+}
+
+/// A container that votes, or may do so.
+pub(super) struct Member<'c> {
+    pub(super) container: ContainerRef<'c>,
+    pub(super) system: &'static System,
+    pub(super) votes: Match,
+    settings: Vec<String>,
+}
+
+impl Cluster<'_> {
+    /// The first container of a workload that is one.
+    pub(super) fn member_of<'c>(&'c self, workload: WorkloadRef<'c>) -> Option<Member<'c>> {
+        self.containers(workload).find_map(|container| {
+            let member = self.member(container).filter(|_| !is_sidecar(container.container))?;
+            let is_off = |word: &String| {
+                let files = self.mounted_files(container);
+                let may_say = |text: &str| text.contains(word) || text.contains("include");
+                let flags =
+                    member.system.also.iter().filter(|flag| container.words().flatten().any(|it| says(it, flag)));
+                // The only flag is the one that names the file.
+                flags.count() == 1
+                    && files.iter().any(|file| container.words().flatten().any(|it| it.ends_with(&file.path)))
+                    && !files.iter().any(|file| may_say(&file.text.value))
+            };
+            (!member.system.in_files.as_ref().is_some_and(is_off)).then_some(member)
+        })
+    }
+
+    fn member<'c>(&'c self, container: ContainerRef<'c>) -> Option<Member<'c>> {
+        let (reference, workload) = (Image::parse(container.image()?), container.workload);
+        let image = reference.name;
+        // Some build images of their own; a StatefulSet or its container is then named after what it runs.
+        let own = if workload.is_stateful() { [container.name(), workload.object.name()] } else { [image; 2] };
+        let folder_and_name = reference.last(2);
+        let called = |name: &String| name == image || name == folder_and_name || own.contains(&name.as_str());
+        SYSTEMS.iter().filter(|system| system.images.iter().any(called)).find_map(|system| {
+            let settings = self.settings_of(container);
+            let named = |part: &str| has_part(workload.object.name(), part) || has_part(container.name(), part);
+            let has = |wanted: &String| settings.iter().any(|word| says(word, wanted));
+            let bystander = BYSTANDERS.iter().copied().chain(system.names.iter().map(String::as_str)).any(named);
+            let is_member = !bystander
+                && !system.without.iter().any(has)
+                && (system.also.is_empty() || system.also.iter().any(has))
+                && (system.flags.is_empty()
+                    || system.flags.iter().any(has)
+                    || system.inline.as_ref().is_some_and(|inline| says_inline(inline, container.container)));
+            let votes = system.role.as_ref().map_or(Match::Yes, |role| votes_in(role, &settings, &container.mounts));
+            (is_member && votes != Match::No).then_some(Member { container, system, votes, settings })
+        })
+    }
+
+    /// The words of a container's command and arguments, and its variables as `NAME=value`, the one that holds first.
+    pub(super) fn settings_of(&self, container: ContainerRef<'_>) -> Vec<String> {
+        let words = container.words().flatten().flat_map(str::split_whitespace).map(str::to_owned);
+        let variables = self.written_variables(container).into_iter().rev();
+        words.chain(variables.map(|it| format!("{}={}", it.name, it.text.unwrap_or("")))).collect()
+    }
+}
+
+impl Member<'_> {
+    /// Whether each of its pods is a server for itself: a published image, to which nothing could name the others. A
+    /// StatefulSet without any setting is a sketch of a group.
+    pub(super) fn knows_no_peers(&self) -> bool {
+        let Self { container, system, .. } = self;
+        let is_published = |image: Image<'_>| {
+            image.is_official(image.name) || image.repository.rsplit('/').nth(1).is_some_and(|it| MAKERS.contains(&it))
+        };
+        let is_for_peers = |name: &str| system.peers.iter().any(|part| name.contains(part));
+        let Some(spec) = container.workload.template.as_ref().map(|template| &template.spec) else { return false };
+        !system.peers.is_empty()
+            && container.image().map(Image::parse).is_some_and(is_published)
+            && container.words().next().is_none()
+            && !container.env_from
+            && !container.env.iter().any(|entry| is_for_peers(&entry.name))
+            && container.lifecycle.as_ref().is_none_or(|lifecycle| lifecycle.post_start.is_none())
+            && spec.init_containers.is_empty()
+            && !container.mounts_files()
+            && !(container.workload.is_stateful() && container.env.is_empty())
+    }
+
+    /// Whether another workload's member is told the same name of a group, or is called as the other half of this one's.
+    pub(super) fn is_grouped_with(&self, other: &Member<'_>) -> bool {
+        let stems = [self.container, other.container].map(|it| {
+            let (stem, half) = it.workload.object.name().rsplit_once('-')?;
+            HALVES.contains(&half).then_some(stem)
+        });
+        let are_halves = matches!(stems, [Some(own), Some(theirs)] if own == theirs);
+        self.system.name == other.system.name
+            && self.group().zip(other.group()).map_or(are_halves, |(own, theirs)| own == theirs)
+    }
+
+    /// What its group is called.
+    fn group(&self) -> Option<&str> {
+        let at = self.settings.iter().position(|word| self.system.group.iter().any(|name| says(word, name)))?;
+        let joined = self.settings.get(at)?.split_once('=').map(|(_, value)| value);
+        joined.or_else(|| self.settings.get(at + 1).map(String::as_str)).filter(|name| !name.is_empty())
+    }
+}
+
+fn says_inline(inline: &Inline, container: &Container) -> bool {
+    let variables = container.env.iter().filter(|entry| inline.variables.contains(&entry.name));
+    variables.filter_map(|entry| entry.value.as_ref()).any(|value| {
+        let dense: String = value.split_whitespace().collect();
+        inline.says.iter().any(|text| dense.contains(text))
+    })
+}
+
+fn votes_in(role: &Role, words: &[String], mounts: &[Mount]) -> Match {
+    let value = words.iter().find_map(|word| {
+        let (name, value) = word.split_once('=')?;
+        role.settings.iter().any(|setting| setting == name).then_some(value)
+    });
+    let is_mounted =
+        |file: &String| mounts.iter().any(|mount| mount.path.trim_end_matches('/').ends_with(file.as_str()));
+    match value {
+        Some(value) if role.voting.iter().any(|voting| value.contains(voting.as_str())) => Match::Yes,
+        None if role.default && role.files.iter().any(is_mounted) => Match::Unknown,
+        None if role.default => Match::Yes,
+        _ => Match::No,
+    }
+}
+
+/// Whether a word is a flag, or a program under any path, or sets a variable.
+fn says(word: &str, wanted: &str) -> bool {
+    word == wanted
+        || word.rsplit('/').next() == Some(wanted)
+        || word.strip_prefix(wanted).is_some_and(|rest| rest.starts_with('='))
+}
+
+pub(super) fn has_part(name: &str, part: &str) -> bool {
+    name.split(['-', '_', '.', '/']).any(|own| own == part)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_list_can_be_read() {
+        let systems: Vec<System> = serde_yaml::from_str(include_str!("../../../../data/quorum.yaml")).unwrap();
+        assert_eq!(systems.len(), SYSTEMS.len());
+        for system in &systems {
+            assert!(!system.images.is_empty() && system.source.starts_with("https://"), "{}", system.name);
+        }
+    }
+
+    #[test]
+    fn words_are_flags_programs_or_variables() {
+        assert!(says("-server", "-server") && says("-bootstrap-expect=3", "-bootstrap-expect"));
+        assert!(says("/usr/local/bin/etcdctl", "etcdctl") && says("VAULT_RAFT_NODE_ID=", "VAULT_RAFT_NODE_ID"));
+        assert!(!says("-retry-join=consul-server", "-server"));
+    }
+}
