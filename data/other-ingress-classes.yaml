@@ -6,3 +6,11 @@
 - {name: istio, source: "https://kubernetes.io/docs/concepts/services-networking/ingress-controllers/"}
 - {name: contour, source: "https://kubernetes.io/docs/concepts/services-networking/ingress-controllers/"}
 - {name: gce, source: "https://kubernetes.io/docs/concepts/services-networking/ingress-controllers/"}
+- {name: azure, source: "https://kubernetes.io/docs/concepts/services-networking/ingress-controllers/"}
+- {name: apisix, source: "https://kubernetes.io/docs/concepts/services-networking/ingress-controllers/"}
+- {name: cilium, source: "https://kubernetes.io/docs/concepts/services-networking/ingress-controllers/"}
+- {name: higress, source: "https://kubernetes.io/docs/concepts/services-networking/ingress-controllers/"}
+- {name: ngrok, source: "https://kubernetes.io/docs/concepts/services-networking/ingress-controllers/"}
+- {name: pomerium, source: "https://kubernetes.io/docs/concepts/services-networking/ingress-controllers/"}
+- {name: skipper, source: "https://kubernetes.io/docs/concepts/services-networking/ingress-controllers/"}
+- {name: tailscale, source: "https://tailscale.com/kb/1439/kubernetes-operator-cluster-ingress"}

@@ -10,6 +10,7 @@
 - {flag: max-sigterm-delay, time: duration, source: "https://github.com/GoogleCloudPlatform/cloud-sql-proxy/blob/main/docs/cmd/cloud-sql-proxy.md"}
 - {flag: wait-for-healthcheck-interval, time: duration, source: "https://github.com/zalando/skipper/blob/master/config/config.go"}
 - {flag: proxy.deregistergraceperiod, time: duration, source: "https://fabiolb.net/ref/proxy.deregistergraceperiod/"}
+- {flag: wait-before-shutdown, time: seconds, source: "https://haproxy-ingress.github.io/docs/configuration/command-line/#wait-before-shutdown"}
 - {flag: term_timeout, time: duration, source: "https://github.com/GoogleCloudPlatform/cloud-sql-proxy/blob/main/migration-guide.md"}
 - {word: requestacceptgracetimeout, time: seconds, source: "https://doc.traefik.io/traefik/routing/entrypoints/#lifecycle; https://github.com/traefik/traefik/issues/5424 (flags in any case)"}
 - {word: shutdowndelay, time: duration, source: "a custom of applications, as in `-http.shutdownDelay`"}
@@ -30,6 +31,8 @@
 # Skipper fails its health check for 45 s before it stops.
 - {image: "*teapot/skipper", source: "https://github.com/zalando/skipper/blob/master/config/config.go"}
 - {image: "*zalando/skipper", source: "https://github.com/zalando/skipper/blob/master/config/config.go"}
+# Gatekeeper waits for 10 s, by its `--shutdown-delay`.
+- {image: "*openpolicyagent/gatekeeper", source: "https://github.com/open-policy-agent/gatekeeper/blob/master/main.go"}
 # kubeadm's Corefile has `health { lameduck 5s }`.
 - {image: "coredns/coredns", source: "https://github.com/kubernetes/kubernetes/blob/v1.34.0/cmd/kubeadm/app/phases/addons/dns/manifests.go"}
 - {image: "registry.k8s.io/coredns*", source: "https://github.com/kubernetes/kubernetes/blob/v1.34.0/cmd/kubeadm/app/phases/addons/dns/manifests.go"}

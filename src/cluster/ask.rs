@@ -318,10 +318,13 @@ impl Cluster<'_> {
 
     /// A custom resource near an object: its operator may make pods, Services or budgets that no manifest shows.
     pub fn custom_resource_near(&self, object: &Object) -> Option<&Object> {
+        self.custom_resources_near(object).find(|custom| !holds(&PODLESS_KINDS, &custom.kind.value))
+    }
+
+    pub(in crate::cluster) fn custom_resources_near(&self, object: &Object) -> impl Iterator<Item = &Object> {
         let near = self.near(object, &self.custom_by_folder, &self.relations.custom);
-        near.into_iter().filter_map(|id| self.objects.get(id as usize).map(Deref::deref)).find(|custom| {
-            self.distance(custom, object) <= Distance::Folder && !holds(&PODLESS_KINDS, &custom.kind.value)
-        })
+        let near = near.into_iter().filter_map(|id| self.objects.get(id as usize).map(Deref::deref));
+        near.filter(move |custom| self.distance(custom, object) <= Distance::Folder)
     }
 
     /// The pods that a workload makes; those of the referenced workload for a Rollout with `workloadRef`.

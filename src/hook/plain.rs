@@ -11,7 +11,6 @@ use super::{Ineffective, shell};
 /// Programs whose arguments are a language of their own.
 const INTERPRETERS: &[&str] = &[
     "python",
-    "python3",
     "perl",
     "ruby",
     "php",
@@ -57,7 +56,9 @@ pub(super) fn mistake(command: &[&str]) -> Option<Ineffective> {
         return Some(Ineffective::ShellSyntaxWithoutShell { word: option.to_owned() });
     }
     for (index, word) in command.iter().enumerate() {
-        if is_shell(word) || INTERPRETERS.contains(&basename(word)) {
+        let name = basename(word).trim_end_matches(|letter: char| letter.is_ascii_digit() || letter == '.');
+        let starts_shell = matches!(name, "runuser" | "flock") && command.contains(&"-c");
+        if is_shell(word) || starts_shell || INTERPRETERS.contains(&name) {
             return None;
         }
         if index == 0 {

@@ -321,7 +321,7 @@ fn metadata(object: &Fields<'_, '_>, names: &'static Mapping) -> Metadata {
     let labels = fields.labels("labels");
     Metadata {
         block: Some(fields.place()),
-        name: fields.text("name"),
+        name: if fields.get("generateName").is_some() { fields.filled("name") } else { fields.text("name") },
         generate_name: fields.text("generateName"),
         namespace: fields.text("namespace"),
         owned: !fields.items("ownerReferences").is_empty() || CONTROLLERS.iter().any(|key| labels.get(key).is_some()),

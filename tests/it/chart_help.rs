@@ -193,9 +193,28 @@ fn no_fix_writes_the_name_of_one_release_among_other_labels() {
                   whenUnsatisfiable: ScheduleAnyway\n      containers: [{name: web, image: example/web:1}]";
     let web =
         WEB.replace("spec: {containers: [{name: web, image: example/web:1, ports: [{containerPort: 80}]}]}", spread);
-    for (label, is_fixed) in [("release: '{{ .Release.Name }}'", false), ("tier: front", true)] {
+    for (label, is_fixed) in
+        [("release: '{{ .Release.Name }}'", false), ("shop: '{{ .Release.Name }}'", false), ("tier: front", true)]
+    {
         write("templates/web.yaml", &web.replace("app: web", &format!("app: web, {label}")));
         assert_eq!(diff(chart.path(), "spread-selector-mismatch").contains("labelSelector"), is_fixed, "{label}");
+    }
+}
+
+#[test]
+fn no_fix_writes_a_field_of_one_kind_where_values_choose_the_kind() {
+    let Some((chart, write)) = begin_chart("kind: Deployment\n") else { return };
+    let slow = "apiVersion: apps/v1\nkind: KIND\nmetadata: {name: web}\nspec:\n  replicas: 2\n  \
+                selector: {matchLabels: {app: web}}\n  template:\n    metadata: {labels: {app: web}}\n    spec:\n      \
+                containers:\n        - name: web\n          image: example/web:1\n          \
+                startupProbe: {tcpSocket: {port: 80}, periodSeconds: 10, failureThreshold: 90}\n";
+    for (kind, is_fixed) in [("Deployment", true), ("{{ .Values.kind }}", false)] {
+        write("templates/web.yaml", &slow.replace("KIND", kind));
+        assert_eq!(
+            diff(chart.path(), "progress-deadline-too-short").contains("progressDeadlineSeconds"),
+            is_fixed,
+            "{kind}"
+        );
     }
 }
 

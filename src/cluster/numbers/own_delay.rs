@@ -107,12 +107,17 @@ pub(super) fn own_delays(container: ContainerRef<'_>) -> impl Iterator<Item = (D
 /// The flags and variables that tell a container's program to stay on after the stop signal, with their values.
 fn told_delays(container: ContainerRef<'_>) -> impl Iterator<Item = (&OwnDelay, Option<&str>, Span)> {
     let lists = || container.container.command.iter().chain(&container.container.args).flat_map(|list| &list.value);
-    let words = move || lists().filter_map(|word| Some((word.known()?.as_str(), word.place()?)));
+    // A script is one word of the list.
+    let words = move || {
+        let known = lists().filter_map(|word| Some((word.known()?, word.place()?)));
+        known.flat_map(|(text, place)| text.split_whitespace().map(move |word| (word, place)))
+    };
     let next = words().skip(1).map(|(word, _)| Some(word)).chain([None]);
     let flags = words().zip(next).filter_map(|((word, place), next)| {
         let flag = word.trim_start_matches('-');
         let row = OWN_DELAYS.iter().find(|row| row.is_told_by(flag))?;
-        Some((row, word.split_once('=').map(|(_, value)| value).or(next), place))
+        let time = word.split_once('=').map(|(_, value)| value).or(next);
+        Some((row, time.map(|time| time.trim_matches(['"', '\'', ';'])), place))
     });
     let variables = container.container.env.iter();
     flags.chain(variables.filter_map(|it| Some((delay_of_variable(&it.name)?, it.value.as_deref(), it.place))))
@@ -140,14 +145,21 @@ fn lasts(time: &str, unit: &str, least: Duration) -> bool {
     go_duration(time).or_else(|| go_duration(&format!("{time}{unit}"))).is_some_and(|time| time >= least)
 }
 
-/// Whether a script lets its shell wait on SIGTERM before it does anything else: `trap 'sleep 15; kill $pid' TERM`. One that
-/// does not wait for its program has left its place to that.
+/// Whether a script lets its shell wait on SIGTERM before it stops anything: `trap 'sleep 15; kill $pid' TERM`, or the same
+/// in a function. One that does not wait for its program has left its place to that.
 fn traps_with_delay(script: &str) -> bool {
+    const QUOTES: [char; 3] = [' ', '\'', '"'];
+    const IN_PASSING: [&str; 5] = ["#", "echo ", "printf ", "touch ", "rm "];
     let mut lines = script.lines().filter(|line| !line.trim_start().starts_with('#'));
     let delays = |line: &str| {
-        let rest = line.split_once("trap ")?.1;
-        let time = rest.trim_start_matches([' ', '\'', '"']).strip_prefix("sleep ")?.split([';', ' ']).next()?;
-        Some(time.parse::<u32>().ok()? > 0 && rest.contains("TERM"))
+        let handler = line.split_once("trap ").filter(|(_, rest)| rest.contains("TERM"))?.1.trim_start_matches(QUOTES);
+        let name = handler.split(QUOTES).next().filter(|name| !name.is_empty())?;
+        let defined = [format!("{name}()"), format!("{name} ()"), format!("function {name} ")];
+        let function = defined.iter().find_map(|head| script.split_once(head)?.1.split_once('{'));
+        let commands = function.map_or(handler, |(_, body)| body).split([';', '\n']).flat_map(|it| it.split("&&"));
+        let counts = |command: &&str| !command.is_empty() && !IN_PASSING.iter().any(|it| command.starts_with(it));
+        let time = commands.map(str::trim).find(counts)?.strip_prefix("sleep ")?;
+        Some(!is_zero(time.trim_start_matches(QUOTES).split(QUOTES).next()?))
     };
     lines.any(|line| delays(line) == Some(true)) && script.contains("wait") && !script.contains("exec ")
 }

@@ -60,8 +60,13 @@ impl Cluster<'_> {
         self.services_of(workload).filter(|service| !service.is_udp()).flat_map(move |service| {
             let own = self.direct_by(service).map(|(label, aws)| (service.object, place(label), aws));
             let routes = self.routes_of(service).filter_map(move |route| {
+                // What a Service says wins.
+                let counts = || {
+                    is_alb(route)
+                        && value_is(&service.object.metadata.annotations, ALB_TARGET_TYPE, "instance").is_none()
+                };
                 let annotated =
-                    || value_is(&route.object.metadata.annotations, ALB_TARGET_TYPE, "ip").filter(|_| is_alb(route));
+                    || value_is(&route.object.metadata.annotations, ALB_TARGET_TYPE, "ip").filter(|_| counts());
                 let bound = route.target_type.set().filter(|kind| kind.value == "ip").map(Spanned::place);
                 let of_aws = bound.or_else(|| annotated().map(place)).map(|place| (route.object, place, true));
                 let of_google = || self.google_gateway_of(route).or_else(|| google_class_of(route, service));

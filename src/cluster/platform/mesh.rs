@@ -206,7 +206,10 @@ impl Cluster<'_> {
 
     fn linkerd(&self, template: &PodTemplate, workload: WorkloadRef<'_>) -> Option<ProxyDrain> {
         let annotations = &template.annotations;
-        let asked = |key, value| annotations.value(key).is_some_and(|known| known == value);
+        // Whatever a Namespace asks for, its pods get.
+        let above = workload.object.namespace().and_then(|name| self.namespace_near(name, workload.object));
+        let get = |key| annotations.get(key).or_else(|| above?.metadata.annotations.get(key));
+        let asked = |key, value| get(key).is_some_and(|label| label.value.known().is_some_and(|known| known == value));
         let native = [
             "config.alpha.linkerd.io/proxy-enable-native-sidecar",
             "config.beta.linkerd.io/proxy-enable-native-sidecar",
@@ -220,15 +223,12 @@ impl Cluster<'_> {
         let is_regular = is_old || native.iter().any(|key| asked(key, "false"));
         // Linkerd 2.20 uses native sidecars where Kubernetes has them (linkerd2#15267).
         let until = (self.has(Feature::NativeSidecars) && !is_regular).then_some("2.20");
-        if let Some(label) = annotations.get(LINKERD_WAIT) {
+        if let Some(label) = get(LINKERD_WAIT) {
             let place = label.value.place()?;
             let serves = Duration::from_secs(label.value.known()?.trim().parse().ok()?);
             return Some(ProxyDrain { until, ..ProxyDrain::written(Mesh::Linkerd, serves, place) });
         }
-        // Whatever a Namespace asks for, its pods get.
-        let above = || self.namespace_near(workload.object.namespace()?, workload.object);
-        let asks = |annotations| value_is(annotations, "linkerd.io/inject", "enabled");
-        let asks = asks(annotations).or_else(|| asks(&above()?.metadata.annotations))?;
+        let asks = get("linkerd.io/inject").filter(|_| asked("linkerd.io/inject", "enabled"))?;
         let unread = unread(workload, LINKERD_WAIT, &[]);
         let place = unread.or_else(|| asks.value.place())?;
         Some(ProxyDrain {
@@ -274,8 +274,8 @@ fn unread(workload: WorkloadRef<'_>, key: &str, words: &[&str]) -> Option<Span> 
 
 fn dapr(template: &PodTemplate, workload: WorkloadRef<'_>) -> Option<ProxyDrain> {
     let annotations = &template.annotations;
-    let asks =
-        annotations.get("dapr.io/enabled").filter(|label| label.value.known().is_some_and(|value| value == "true"))?;
+    let is_native = value_is(annotations, "dapr.io/enable-native-sidecar", "true").is_some();
+    let asks = value_is(annotations, "dapr.io/enabled", "true").filter(|_| !is_native)?;
     if let Some(label) = annotations.get(DAPR_BLOCK) {
         return Some(ProxyDrain::written(Mesh::Dapr, go_duration(label.value.known()?)?, label.value.place()?));
     }

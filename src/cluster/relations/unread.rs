@@ -12,6 +12,9 @@ use crate::source::Span;
 pub(super) const MAKERS: &[&str] =
     &["Deployment", "StatefulSet", "DaemonSet", "ReplicaSet", "Rollout", "Pod", "Job", "CronJob"];
 
+/// Kinds of KubeVirt and Istio for machines that a Service selects as it does pods.
+const MACHINES: [&str; 4] = ["VirtualMachine", "VirtualMachineInstance", "WorkloadEntry", "WorkloadGroup"];
+
 impl Cluster<'_> {
     /// Whether a template near an object may make pods that its selector matches. One with another name than anything that
     /// the object speaks of makes others, unless it is in the same file, is no Job, and no workload there has the object's name.
@@ -23,6 +26,7 @@ impl Cluster<'_> {
             let is_beside = is_here(unread) && !unread.kind.value.ends_with("Job") && !has_own();
             is_beside || name.is_empty() || name == from.name() || selector.wanted().any(|(_, value)| value == name)
         }) || self.is_mislabelled_for(from, selector)
+            || self.custom_resources_near(from).any(|it| MACHINES.contains(&it.kind.value.as_str()))
             || selector
                 .wanted()
                 .filter_map(|(_, value)| value.strip_suffix(PRIMARY))

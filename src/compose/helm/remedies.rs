@@ -127,6 +127,10 @@ impl Author<'_, '_> {
     fn ways(&self, wish: &Wish<'_>) -> Vec<Remedy> {
         /// Each of them costs a rendering.
         const MOST: usize = 4;
+        if !matches!(wish.change, Change::Append { .. }) && wish.edits.iter().any(|edit| self.copies_label(&edit.text))
+        {
+            return Vec::new();
+        }
         let values = match wish.change {
             Change::Set { at, value } => self.set(at, value),
             Change::Remove { at } => self.remove(at),
@@ -149,6 +153,16 @@ impl Author<'_, '_> {
             ways.extend(edits.map(Remedy::Template));
         }
         ways
+    }
+
+    /// Whether a new selector asks for a label of the pods that an action printed: another release has another one.
+    fn copies_label(&self, new: &str) -> bool {
+        let Some((_, asked)) = new.split_once("matchLabels") else { return false };
+        let labels = super::releases::at(self.root, &["spec", "template", "metadata", "labels"]);
+        labels.into_iter().flat_map(Node::entries).filter(|label| asked.contains(label.key)).any(|label| {
+            let span = label.value.text_span();
+            self.writer.printed(&(span.start..span.end), &[]).is_some()
+        })
     }
 
     fn set(&self, at: &Target, value: &Value) -> Vec<Vec<Change>> {

@@ -33,7 +33,19 @@ pub(super) fn meets_unprinted(text: &str, edit: &Edit, all: &[(&str, Vec<Piece>)
     let above = before.lines().rev().filter(is_written).take_while(is_inside);
     let siblings: Vec<String> =
         above.chain(behind.lines().filter(is_written).take_while(is_inside)).filter_map(key).collect();
-    new.filter_map(key).any(|key| siblings.contains(&key) || included.contains(&key))
+    let may_be_refused = |key: &str| OF_ONE_KIND.contains(&key) && may_be_another_kind(text, edit.span.start as usize);
+    new.filter_map(key).any(|key| siblings.contains(&key) || included.contains(&key) || may_be_refused(&key))
+}
+
+/// Fields that some kinds of workloads have and others do not.
+const OF_ONE_KIND: [&str; 5] =
+    ["podManagementPolicy", "progressDeadlineSeconds", "replicas", "strategy", "updateStrategy"];
+
+/// Whether values choose the kind of the document that goes on at a place of a template.
+fn may_be_another_kind(text: &str, at: usize) -> bool {
+    let before = text.get(..at).unwrap_or(text).lines().rev().take_while(|line| !line.starts_with("---"));
+    let kinds: Vec<&str> = before.filter(|line| line.starts_with("kind:")).collect();
+    kinds.len() > 1 || kinds.iter().any(|line| line.contains("{{"))
 }
 
 /// The outermost keys that the definitions print which a text includes, be it by way of others.

@@ -262,7 +262,9 @@ impl<'s> Site<'_, 's, '_> {
             // Flux may be told to leave out what it cannot take. The parts are judged by themselves then.
             world.rendering.problems.clear();
         }
-        by.into_iter().for_each(|by| world.call_after(by));
+        if let Some(by) = by {
+            world.call_after(by);
+        }
         world
     }
 }

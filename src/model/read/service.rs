@@ -77,7 +77,7 @@ fn ingress_backend(fields: &Fields<'_, '_>) -> Option<Backend> {
     };
     let port = service.fields("port", &INGRESS_PORT);
     let port = port.map_or(Field::Absent, |port| match (port.int("number"), port.name_of_port()) {
-        (Field::Set(number), _) => Field::Set(number.map(PortRef::Number)),
+        (Field::Set(number), name) if number.value != 0 || name.is_absent() => Field::Set(number.map(PortRef::Number)),
         (_, Field::Set(name)) => Field::Set(name.map(PortRef::Name)),
         _ => Field::Absent,
     });

@@ -76,7 +76,7 @@ pub(super) fn workload(kind: WorkloadKind, object: &Fields<'_, '_>, metadata: &M
         revision_history_limit: spec.int("revisionHistoryLimit"),
         paused: paused(kind, &spec),
         pod_management_policy: spec.text("podManagementPolicy"),
-        first_ordinal: spec.fields("ordinals", &CUSTOM).map(|fields| fields.int("start")).unwrap_or_default(),
+        first_ordinal: first_ordinal(&spec),
         service_name: spec.text("serviceName"),
         suspend: spec.boolean("suspend"),
         schedule: spec.text("schedule"),
@@ -123,17 +123,24 @@ fn with_passing_labels(mut template: PodTemplate, spec: &Fields<'_, '_>) -> PodT
     let strategies = spec.get("strategy").into_iter().flat_map(|it| it.node.entries());
     let parts = strategies.flat_map(|it| it.value.entries()).filter(|it| it.key.ends_with("Metadata"));
     for label in parts.filter_map(|it| it.value.get("labels")).flat_map(|it| it.value.entries()) {
-        if template.labels.get(label.key).is_none() {
-            let value = Field::Unknown(At::entry(&label).place());
-            template.labels.entries.push(Label {
-                key: label.key.to_owned(),
-                value,
-                key_span: label.key_span,
-                placeholder: None,
-            });
-        }
+        let value = Field::Unknown(At::entry(&label).place());
+        template.labels.entries.retain(|own| own.key != label.key);
+        template.labels.entries.push(Label {
+            key: label.key.to_owned(),
+            value,
+            key_span: label.key_span,
+            placeholder: None,
+        });
     }
     template
+}
+
+/// Where the numbers of a StatefulSet's pods begin; unknown if Kruise is told to leave some out.
+fn first_ordinal(spec: &Fields<'_, '_>) -> Field<i64> {
+    match spec.items("reserveOrdinals").first() {
+        Some(left_out) => Field::Unknown(left_out.place()),
+        None => spec.fields("ordinals", &CUSTOM).map(|fields| fields.int("start")).unwrap_or_default(),
+    }
 }
 
 fn claim_class(claim: &Fields<'_, '_>) -> Field<String> {
