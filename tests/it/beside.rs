@@ -274,6 +274,23 @@ fn what_podman_runs_is_no_error() {
     assert_eq!(severity("podman kube play tide.yaml, or kubectl apply -f tide.yaml\n"), "error");
 }
 
+#[test]
+fn what_its_readme_calls_past_is_no_error() {
+    let pod = "apiVersion: v1\nkind: Pod\nmetadata: {name: tide}\nspec:\n  containers: [{name: tide, image: tide, \
+               ports: [{containerPort: 80, hostport: 80}]}]\n";
+    for (readme, severity) in [
+        ("# Legacy Kubernetes manifests\n", "info"),
+        ("## **DEPRECATED**\n", "info"),
+        ("# Legacy API\n", "error"),
+        ("# Kubernetes manifests\n\n## Deprecated\n", "error"),
+    ] {
+        let folder = project(&[("k8s/tide.yaml", pod), ("k8s/README.md", readme)]);
+        let (_, out, _) = run(&folder, &["--output-format", "json", "--select", "misspelled-field"]);
+        let report: serde_json::Value = serde_json::from_str(&out).unwrap();
+        assert_eq!(report["diagnostics"][0]["severity"], severity, "{readme}");
+    }
+}
+
 /// What a rule says first about a project, as JSON.
 pub(crate) fn first_finding(rule: &str, files: &[(&str, &str)]) -> serde_json::Value {
     let (_, out, _) = run(&project(files), &["--output-format", "json", "--select", rule]);

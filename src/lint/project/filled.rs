@@ -1,5 +1,5 @@
-//! Manifests that nobody applies as they are: a program reads them, and fills them in first, they are for Podman, or
-//! secrets were cut from them.
+//! Manifests that nobody applies as they are: a program reads them, and fills them in first, they are for Podman,
+//! secrets were cut from them, or the README beside them calls them a thing of the past.
 
 use std::collections::BTreeMap;
 
@@ -8,6 +8,7 @@ use crate::compose::kustomize::FINDS_NOTHING;
 use crate::finding::{Finding, Severity};
 use crate::lint::File;
 use crate::lint::file::classify::CUT_OUT;
+use crate::lint::worlds::paths::folder_of;
 use crate::report::Diagnostic;
 use crate::rule::Group;
 use crate::source::Source;
@@ -16,6 +17,7 @@ use crate::source::Source;
 /// where there is something of that kind anybody looks for the program.
 pub(super) fn settle(diagnostics: &mut [Diagnostic], repositories: &Repositories, files: &[Option<&File>]) {
     let (mut fillers, mut players, mut cut) = (BTreeMap::new(), BTreeMap::new(), BTreeMap::new());
+    let mut past = BTreeMap::new();
     for diagnostic in diagnostics.iter_mut().filter(|it| it.severity > Severity::Info && !it.is_live) {
         let Some(file) = files.get(diagnostic.finding.span.source.0 as usize).copied().flatten() else { continue };
         let location = file.source.location();
@@ -41,6 +43,8 @@ pub(super) fn settle(diagnostics: &mut [Diagnostic], repositories: &Repositories
             format!("; `{program}` reads this file, and changes it first")
         } else if let Some(player) = has_pod.then(player).flatten() {
             format!("; this file is for Podman, as `{player}` says")
+        } else if *past.entry(folder_of(location)).or_insert_with(|| is_past(&file.source, repositories)) {
+            "; the README beside it says that this is no longer in use".to_owned()
         } else {
             continue;
         };
@@ -57,6 +61,19 @@ fn is_excerpt(source: &Source, repositories: &Repositories) -> bool {
     let says_so = |line: &str| SAYS.iter().all(|words| words.iter().any(|word| line.contains(word)));
     let top = source.top().trim_end_matches('/');
     repositories.text_of(&format!("{top}/README.md")).is_some_and(|text| text.lines().take(OPENING).any(says_so))
+}
+
+/// Whether the title of the README in a file's folder says no more than that these manifests are over. `Legacy API` may well
+/// run. That of a whole project counts with its history.
+fn is_past(source: &Source, repositories: &Repositories) -> bool {
+    const OVER: &[&str] = &["archived", "deprecated", "legacy", "obsolete", "retired"];
+    const ABOUT: &[&str] = &["k8s", "kubernetes", "manifest", "manifests"];
+    let text = || repositories.text_of(&format!("{}/README.md", folder_of(source.location())));
+    let Some(text) = source.within_project().contains('/').then(text).flatten() else { return false };
+    let title =
+        text.trim_start().lines().next().filter(|line| line.starts_with('#')).unwrap_or("").to_ascii_lowercase();
+    let mut words = title.split(|it: char| !it.is_alphanumeric()).filter(|it| !it.is_empty() && !ABOUT.contains(it));
+    words.next().is_some_and(|word| OVER.contains(&word)) && words.next().is_none()
 }
 
 /// The script that may fill in the `${NAME}` that a finding is about. A kustomization is read before what it builds.
