@@ -66,6 +66,30 @@ impl<'s> Object<'s> {
         }
     }
 
+    /// An object of a file. Kustomize keeps earlier names in annotations, and believes those that a build has left there.
+    /// Source: kustomize `api/internal/utils/makeResIds.go`, `PrevIds`.
+    pub(super) fn of_resource(root: Node<'s>) -> Self {
+        const KEYS: [&str; 3] = [
+            "internal.config.kubernetes.io/previousKinds",
+            "internal.config.kubernetes.io/previousNamespaces",
+            "internal.config.kubernetes.io/previousNames",
+        ];
+        let lists = KEYS.map(|key| root.at(&["metadata", "annotations", key]).and_then(Node::scalar).cloned());
+        let mut object = Self::new(root);
+        let [Some(kinds), Some(namespaces), Some(names)] = lists else { return object };
+        let own = |text: &str| Text::from(text.to_owned());
+        let all = kinds.split(',').zip(namespaces.split(',')).zip(names.split(','));
+        let all =
+            all.map(|((kind, namespace), name)| Name { kind: own(kind), namespace: own(namespace), name: own(name) });
+        Arc::make_mut(&mut object.past).names = all.collect();
+        if let Some(annotations) = object.metadata_mut().and_then(|metadata| metadata.get_mut("annotations")) {
+            for key in KEYS {
+                annotations.remove(key);
+            }
+        }
+        object
+    }
+
     /// An object of which only the head was read.
     pub(super) fn of_head(head: Head<'s>) -> Self {
         Self { rest: Some(head.rest), ..Self::new(head.root) }

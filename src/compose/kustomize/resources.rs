@@ -424,7 +424,7 @@ pub(super) fn objects<'s>(documents: &Documents<'s>, asked: Span, state: &mut St
             };
             state.problems.push(help(problem, step));
         } else {
-            found.push(Object::new(value));
+            found.push(Object::of_resource(value));
         }
     }
     found.extend(documents.heads.iter().cloned().map(Object::of_head));
