@@ -253,9 +253,12 @@ fn object(
         }
     }
     let mut found = reader.into_problems();
-    if read_as == Kind::Workload(WorkloadKind::CronJob) {
-        let helps = found.iter_mut().filter_map(|problem| problem.help.as_mut());
-        helps.for_each(|help| *help = help.replace(MAKER, "`spec.jobTemplate.spec`"));
+    for help in found.iter_mut().filter_map(|problem| problem.help.as_mut()).filter(|help| help.contains(MAKER)) {
+        *help = match read_as {
+            Kind::Workload(WorkloadKind::CronJob) => help.replace(MAKER, "`spec.jobTemplate.spec`"),
+            Kind::Workload(WorkloadKind::Job) => help.replace(MAKER, "the Job's own `spec`, beside `template`"),
+            _ => continue,
+        };
     }
     problems.extend(found);
     Object { api_version, kind, misnamed, metadata, body, span: node.span(), document }

@@ -228,3 +228,10 @@ fn a_template_that_is_switched_off_is_not_refused() {
         assert_eq!(severities(&chart, "kind-not-served").len(), found);
     }
 }
+
+#[test]
+fn a_minus_without_its_space_is_explained() {
+    let Some((chart, write)) = begin_chart("") else { return };
+    write("templates/web.yaml", &format!("{{{{- if true }}}}\n{WEB}{{{{-end }}}}\n"));
+    advises(&chart, "syntax-error", "write a space behind `{{-`");
+}

@@ -385,9 +385,9 @@ impl Cluster<'_> {
 }
 
 /// Whether two workloads of one name may be one application in two environments, by the images that they run. Every
-/// second application has a `web`.
+/// second application has a `web`, and a name that is still to be filled in tells nothing.
 pub(crate) fn may_run_the_same(one: &Object, other: &Object) -> bool {
-    let (Some(ours), Some(theirs)) = (programs(one), programs(other)) else { return true };
+    let (Some(ours), Some(theirs)) = (programs(one), programs(other)) else { return !one.name().is_empty() };
     let holds = |all: &[&str], some: &[&str]| some.iter().all(|word| all.contains(word));
     ours.iter().any(|one| theirs.iter().any(|other| holds(one, other) || holds(other, one)))
 }

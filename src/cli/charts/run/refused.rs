@@ -66,8 +66,13 @@ impl Run<'_> {
         let text = self.texts.read(&self.layout.file_of(placed(said)?.0)?).ok()?;
         let (place, words) = self.locate(said);
         let span = place.filter(|_| !OF_SCAFFOLDS.iter().any(|mark| text.contains(mark)))?;
+        // Of "bad number syntax" Helm only passes on the letters that were taken for a number.
+        let (words, help) = match words.strip_prefix("\"-").filter(|_| text.contains("{{-")) {
+            Some(_) => ("a minus right before a word begins a number", Some("write a space behind `{{-`".to_owned())),
+            None => (words.as_str(), None),
+        };
         let message = format!("Helm refuses this template: {words}");
-        Some(Problem { kind: ProblemKind::Syntax, span, message, help: None, related: None, repair: None })
+        Some(Problem { kind: ProblemKind::Syntax, span, message, help, related: None, repair: None })
     }
 
     /// What Helm says is wrong, at its place if it names one, and whether it will say so again.
