@@ -28,8 +28,6 @@ pub use project::{Checked, Fields, Listener, Project, Step, check, check_with, r
 pub(crate) use trial::try_fixes;
 pub use worlds::Worlds;
 pub use worlds::around::{Around, Beyond, Call, Calls, Surroundings, nowhere};
-#[cfg(feature = "cli")]
-pub(crate) use worlds::ways::built_without_kustomization;
 
 use crate::config::{Config, Settings};
 use crate::fix;

@@ -104,9 +104,6 @@ pub(super) fn read_numbered(
         // What comes next may use this memory.
         rayon::broadcast(|_| drop(SPARE.take()));
     }
-    if texts == Texts::Shown {
-        keep_what_flux_builds(&mut files);
-    }
     (files, unreadable.into_iter().flatten().collect())
 }
 
@@ -133,23 +130,8 @@ fn parts(inputs: &[Input]) -> HashSet<String> {
     }
 }
 
-/// Reads those files once more that only an order among the others has built, and of which not all text was kept.
-fn keep_what_flux_builds(files: &mut [File]) {
-    for folder in lint::built_without_kustomization(files) {
-        let is_inside = |file: &&mut File| Path::new(file.source().location()).starts_with(&folder);
-        for file in files.iter_mut().filter(is_inside).filter(|file| file.whole_text().is_none()) {
-            // What cannot be read any more is unknown to the build.
-            if let Ok(bytes) = read_file(Path::new(file.source().location()), Vec::new()) {
-                file.keep_text(Source::new(String::new(), bytes, Role::Context).text.as_str().to_owned());
-            }
-        }
-    }
-}
-
 fn read_one(id: SourceId, input: Input, texts: Texts, parts: &HashSet<String>) -> (File, Option<Unreadable>) {
     let Input { path, origin, role, project, is_template } = input;
-    // Only what is on the disk can be read once more.
-    let texts = if matches!(origin, Origin::Text(_, Some(_))) { Texts::Whole } else { texts };
     let mut spare = SPARE.take();
     let mut read = |file: &Path| read_file(file, std::mem::take(&mut spare).into_bytes());
     let (bytes, file) = match origin {

@@ -270,7 +270,7 @@ impl File {
     }
 
     /// Its text, if all of it was kept.
-    pub(crate) fn whole_text(&self) -> Option<&str> {
+    pub(super) fn whole_text(&self) -> Option<&str> {
         (to_u32(self.source.text.len()) == self.length).then_some(&self.source.text)
     }
 

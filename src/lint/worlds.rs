@@ -15,7 +15,7 @@ pub(super) mod orders;
 pub(super) mod paths;
 mod pattern;
 pub(super) mod sets;
-pub(super) mod ways;
+mod ways;
 pub(super) mod world;
 
 use std::collections::{BTreeMap, BTreeSet};

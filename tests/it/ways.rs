@@ -62,25 +62,23 @@ fn applications_of_one_file_are_told_apart_by_their_names() {
 }
 
 #[test]
-fn flux_patches_a_folder_without_a_kustomization() {
-    // Nothing is said about such an object, so that its text is only kept for the build.
-    let account = ("apps/web/account.yaml", "apiVersion: v1\nkind: ServiceAccount\nmetadata: {name: web}\n");
-    let label = "    - patch: '{apiVersion: v1, kind: ServiceAccount, metadata: {name: web, labels: {team: shop}}}'\n";
-    for (path, more) in [("apps/web", &[][..]), ("apps", &[]), ("apps", &[LIST])] {
-        let blocked = |written, patched| {
-            let order = order(path, &(scaled(patched) + if more.is_empty() { label } else { "" }));
-            errors(written, &[&[account, ("clusters/apps.yaml", &*order)], more].concat(), &["--fail-on-incomplete"])
-        };
-        assert_eq!(blocked(1, 2), [""; 0], "{path}");
-        assert_eq!(blocked(2, 1), ["pdb-blocks-eviction clusters/apps.yaml"], "{path}");
+fn orders_that_an_overlay_may_change_and_very_many_are_not_told_apart() {
+    let (few, more) = (order("apps/web", &scaled(1)), order("apps/web", &scaled(3)));
+    for (recipe, found) in [("resources: [apps.yaml]\n", 1), ("resources: [apps.yaml]\npatches: []\n", 0)] {
+        let files = [LIST, ("east/apps.yaml", &few), ("east/kustomization.yaml", recipe), ("west/apps.yaml", &more)];
+        assert_eq!(errors(2, &files, &[]).len(), found, "{recipe}");
+    }
+    for (orders, found) in [(20, 1), (21, 0)] {
+        let paths: Vec<String> = (0..orders).map(|cluster| format!("clusters/{cluster}/apps.yaml")).collect();
+        let files: Vec<(&str, &str)> = paths.iter().map(|path| (&**path, &*few)).chain([LIST]).collect();
+        assert_eq!(errors(2, &files, &[]).len(), found, "{orders}");
     }
 }
 
 #[test]
-fn a_folder_with_what_flux_cannot_take_is_judged_as_it_is_written() {
-    let order = order("apps", &scaled(2));
-    let files = [("apps/settings.yaml", "colour: red\n"), ("clusters/apps.yaml", &order)];
-    assert_eq!(errors(1, &files, &[]), ["pdb-blocks-eviction"]);
+fn a_component_with_a_variable_is_not_missed() {
+    let order = order("apps/web", "  components: ['../${TIER}']\n");
+    assert_eq!(errors(2, &[LIST, ("clusters/apps.yaml", &order)], &[]), [""; 0]);
 }
 
 #[test]

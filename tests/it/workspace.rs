@@ -79,11 +79,11 @@ fn orders_for_one_folder_come_and_go() {
     let mut blocked = Vec::new();
     for (path, text) in [
         ("web/web.yaml", guarded(1, "1")),
+        ("web/kustomization.yaml", "resources: [web.yaml]\n".to_owned()),
         ("east.yaml", order(&ways::scaled(2))),
         ("west.yaml", order("")),
         ("web/web.yaml", guarded(2, "1")),
         ("west.yaml", order(&ways::scaled(1))),
-        ("web/kustomization.yaml", "resources: [web.yaml]\n".to_owned()),
         ("west.yaml", order(&ways::scaled(3))),
         ("east.yaml", order("")),
     ] {
@@ -93,7 +93,7 @@ fn orders_for_one_folder_come_and_go() {
         let report = crate::support::lint(&files.clone().into_iter().collect::<Vec<_>>(), &all_rules());
         blocked.push(report.diagnostics.iter().any(|it| it.rule.id == "pdb-blocks-eviction"));
     }
-    assert_eq!(blocked, [true, false, true, false, true, true, false, false]);
+    assert_eq!(blocked, [true, true, false, true, false, true, false, false]);
 }
 
 #[test]

@@ -200,19 +200,16 @@ impl<'s> Kustomize<'s> {
     }
 
     pub(super) fn load(&self, folder: &str) -> Result<Arc<Kustomization<'s>>, Unusable> {
-        let known = self.loaded.lock().unwrap_or_else(PoisonError::into_inner).get(folder).cloned();
+        let loaded = || self.loaded.lock().unwrap_or_else(PoisonError::into_inner);
+        let known = loaded().get(folder).cloned();
         known.unwrap_or_else(|| {
             let new = load::load(self.files, folder).map(Arc::new);
-            self.put(folder, new.clone());
+            if let Ok(Kustomization { input, .. }) = new.as_deref() {
+                self.keep(*input);
+            }
+            loaded().insert(folder.to_owned(), new.clone());
             new
         })
-    }
-
-    pub(super) fn put(&self, folder: &str, loaded: Result<Arc<Kustomization<'s>>, Unusable>) {
-        if let Ok(Kustomization { input, .. }) = loaded.as_deref() {
-            self.keep(*input);
-        }
-        self.loaded.lock().unwrap_or_else(PoisonError::into_inner).insert(folder.to_owned(), loaded);
     }
 
     /// Gives back what was read and built. In a large project that takes long enough to share it out.

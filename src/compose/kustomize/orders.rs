@@ -1,11 +1,7 @@
 //! What Flux and Argo CD add to the kustomization of a folder before they build it.
 //! Source: fluxcd/pkg `kustomize/kustomize_generator.go`, `WriteFile`; argo-cd `util/kustomize/kustomize.go`, `Build`.
 
-use std::sync::{Arc, OnceLock};
-
-use super::Kustomize;
 use super::format::{field, items, text};
-use super::load::Kustomization;
 use super::read::{self, Input, Rules};
 use crate::compose::value::{Node, Value};
 use crate::model::is_of_orders;
@@ -16,8 +12,6 @@ use crate::source::{SourceId, Span};
 pub struct Order<'s> {
     pub(super) input: Input<'s>,
     spec: Node<'s>,
-    /// Whether it is for Flux.
-    pub(crate) is_of_flux: bool,
 }
 
 /// Its fields that stand for one of a kustomization.
@@ -31,21 +25,19 @@ impl<'s> Order<'s> {
     /// Those in a file.
     pub fn all(source: SourceId, text: &'s str) -> Vec<Self> {
         let input = Input { source, text };
-        let orders = |document: &Node<'s>| {
+        let specs = |document: &Node<'s>| {
             let said = |name| document.get(name).and_then(Node::as_str).unwrap_or("");
             let Some(spec) = document.get("spec") else { return Vec::new() };
             match (said("apiVersion").split('/').next(), said("kind")) {
-                (Some("kustomize.toolkit.fluxcd.io"), "Kustomization") => {
-                    vec![Self { input, spec: spec.clone(), is_of_flux: true }]
-                }
+                (Some("kustomize.toolkit.fluxcd.io"), "Kustomization") => vec![spec.clone()],
                 (Some("argoproj.io"), "Application") => {
-                    let specs = spec.get("source").into_iter().chain(items(spec, "sources")).filter_map(of_argo);
-                    specs.map(|spec| Self { input, spec, is_of_flux: false }).collect()
+                    spec.get("source").into_iter().chain(items(spec, "sources")).filter_map(of_argo).collect()
                 }
                 _ => Vec::new(),
             }
         };
-        read::documents(input, Rules::Resource).values.iter().flat_map(orders).collect()
+        let documents = read::documents(input, Rules::Resource).values;
+        documents.iter().flat_map(specs).map(|spec| Self { input, spec }).collect()
     }
 
     /// The file that it is in.
@@ -84,7 +76,7 @@ impl<'s> Order<'s> {
         let mut spec = Node::empty_map(first.spec.place);
         let entry = namespace(first).filter(|_| others.iter().all(|other| namespace(other).is_some()))?;
         spec.set(entry.key, entry.key_place, entry.value);
-        Some(Self { spec, ..*first })
+        Some(Self { input: first.input, spec })
     }
 
     /// A kustomization as it is built. `is_missing` tells of a path in its folder.
@@ -107,7 +99,9 @@ impl<'s> Order<'s> {
             let known = items(&root, name);
             let is_new = |item: &&Node<'s>| {
                 item.as_str().is_none_or(|path| {
-                    known.iter().all(|it| it.as_str() != Some(path)) && !(may_miss && is_missing(path))
+                    // Whoever applies the order fills in its variables first.
+                    let is_left_out = path.contains("${") || may_miss && is_missing(path);
+                    !is_left_out && known.iter().all(|it| it.as_str() != Some(path))
                 })
             };
             let all: Vec<Node<'s>> = known.iter().chain(entry.value.items().iter().filter(is_new)).cloned().collect();
@@ -115,19 +109,6 @@ impl<'s> Order<'s> {
             root.set(key(&root, name), entry.key_place, Node { value: Value::List(all.into()), place });
         }
         root
-    }
-}
-
-impl<'s> Kustomize<'s> {
-    /// Takes a folder without a kustomization for one that names some paths, as Flux does for an order.
-    pub(crate) fn take_for_kustomization(&self, folder: &str, paths: Vec<String>, order: &Order<'s>) {
-        let place = order.path_place().unwrap_or(order.spec.place);
-        let resources: Vec<Node<'s>> = paths.into_iter().map(|path| Node::text(path, place)).collect();
-        let mut root = Node::empty_map(place);
-        root.set("resources".into(), place, Node { value: Value::List(resources.into()), place });
-        let (input, is_all_missing) = (order.input, OnceLock::new());
-        let written = Kustomization { input, root, is_component: false, problems: Vec::new(), is_all_missing };
-        self.put(folder, Ok(Arc::new(written)));
     }
 }
 

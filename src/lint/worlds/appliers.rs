@@ -239,7 +239,8 @@ impl Worlds {
             || charts.any(|chart| of_argo_cd().any(|it| chart.rendering.orders.contains(&it.order)))
     }
 
-    /// What orders patch in a way that is not built: they are of a set, for another revision, or for a folder that is refused.
+    /// What orders patch in a way that is not built: they are of a set, for another revision, for a folder without a
+    /// kustomization, or among too many.
     pub(in crate::lint) fn patched_unseen(&self) -> Patched<'_> {
         let mut seen: HashMap<(&str, SourceId), usize> = HashMap::default();
         for (folder, world) in self.built().filter_map(|world| Some((world.folder.as_deref()?, world))) {

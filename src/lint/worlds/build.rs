@@ -14,7 +14,7 @@ use super::orders::has_orders;
 use super::paths::{Paths, folder_of};
 use super::pattern::Pattern;
 use super::sets::Sets;
-use super::ways::{self, By, Plain, Way};
+use super::ways::{self, By, Way};
 use super::world::{World, rendering};
 use super::{Fate, Worlds, called, flux, is_below, orders};
 use crate::cluster::{Purpose, is_kustomization};
@@ -67,11 +67,10 @@ impl Worlds {
         for file in kustomizations.iter().copied() {
             by_folder.entry(folder_of(file.source.location())).or_insert(file);
         }
-        let told: Vec<&File> = files.clone().filter(|file| self.orders.contains(&file.id)).collect();
-        if by_folder.is_empty() && ways::plain(&files, told.iter().copied(), &Recipes::default()).is_empty() {
+        if by_folder.is_empty() {
             self.recipes.clear();
             self.roots = None;
-            let orders = told.iter().copied();
+            let orders = files.clone().filter(|file| self.orders.contains(&file.id));
             let sets = Sets::new(orders.clone(), &files, &self.recipes);
             self.appliers = Applier::all(orders.clone(), &self.recipes, &BTreeSet::new(), sets.appliers);
             self.by_flux = orders::by_flux(orders, &self.recipes, &BTreeSet::new());
@@ -118,20 +117,13 @@ impl Worlds {
                 part.into_iter().map(|folder| (folder.to_owned(), recipe(&kustomize, folder, text(folder)))).collect()
             });
             self.recipes.extend(recipes);
-            let mut plain = HashMap::default();
-            for Plain { folder, order, resources } in ways::plain(&files, told.iter().copied(), &self.recipes) {
-                kustomize.take_for_kustomization(&folder, resources, &order);
-                self.recipes.insert(folder.clone(), recipe(&kustomize, &folder, ""));
-                self.roots = None;
-                plain.insert(folder, order.source());
-            }
             self.recipes.sort_keys();
             if changed.is_none() {
                 self.is_part = is_known_part
                     .unwrap_or_else(|| is_part_of_a_repository(&self.recipes, files.clone(), &in_project, &around));
             }
             is_part.store(self.is_part, Relaxed);
-            let (mut roots, ways) = self.find_roots(&files, &told, &plain, calls, join);
+            let (mut roots, ways) = self.find_roots(&files, calls, join);
             if let Some(asked) = asked {
                 let ids = asked.iter().filter_map(|path| paths.id(path)).collect();
                 let asked = asked.iter().map(String::as_str).chain(self.ordered_in(&ids)).map(str::to_owned).collect();
@@ -146,7 +138,6 @@ impl Worlds {
                 kustomize: &kustomize,
                 by_folder: &by_folder,
                 paths: &paths,
-                plain: &plain,
                 charts: &charts,
                 recipes: &self.recipes,
                 hasher: &hasher,
@@ -165,7 +156,7 @@ impl Worlds {
                     }
                 }
                 all.extend(by_parts(join, new, PART, &|roots| {
-                    roots.into_iter().map(|(folder, way)| site.build(folder, way)).collect()
+                    roots.into_iter().filter_map(|(folder, way)| site.build(folder, way)).collect()
                 }));
                 // Of what is refused as a whole, the parts may be right. Those that somebody else applies are judged there.
                 let refused = all.iter().skip(from).filter(|world| world.is_refused);
@@ -191,12 +182,11 @@ impl Worlds {
     fn find_roots<'f>(
         &mut self,
         files: &(impl Iterator<Item = &'f File> + Clone),
-        told: &[&'f File],
-        plain: &HashMap<String, SourceId>,
         calls: Calls<'_>,
         join: Join<'_>,
     ) -> (BTreeSet<String>, HashMap<String, Vec<Way<'f>>>) {
         let all: Vec<&File> = files.clone().collect();
+        let told: Vec<&File> = files.clone().filter(|file| self.orders.contains(&file.id)).collect();
         let (told, recipes, known) = (told.iter().copied(), &self.recipes, self.roots.take());
         let read_orders = || {
             let foreign = orders::foreign(told.clone(), recipes);
@@ -207,7 +197,7 @@ impl Worlds {
             let in_force = orders::in_force(told.clone(), recipes, &foreign);
             let delivered = in_force.iter().flat_map(|file| orders::delivered(file, recipes, &foreign));
             let delivered: Vec<String> = delivered.chain(sets.delivered).collect();
-            (ways::all(told.clone(), &in_force, recipes, &delivered, plain, &foreign), delivered)
+            (ways::all(&all, told.clone(), &in_force, recipes, &delivered, &foreign), delivered)
         };
         // This reads documents and scripts.
         let called = || called::overlays(recipes, calls);
@@ -227,19 +217,17 @@ struct Site<'k, 's, 'f> {
     kustomize: &'k Kustomize<'s>,
     by_folder: &'k BTreeMap<&'k str, &'k File>,
     paths: &'s Paths<'f>,
-    /// The folders without a kustomization, each with the order for which Flux writes one.
-    plain: &'k HashMap<String, SourceId>,
     charts: &'s Charts,
     recipes: &'k Recipes,
     hasher: &'k RandomState,
 }
 
 impl<'s> Site<'_, 's, '_> {
-    fn build(&self, folder: String, Way { order, by }: Way<'s>) -> World {
-        let file = self.by_folder.get(folder.as_str());
+    fn build(&self, folder: String, Way { order, by }: Way<'s>) -> Option<World> {
+        let file = self.by_folder.get(folder.as_str())?;
         let mut built = self.kustomize.build_for(&folder, order.as_ref());
         // Who begins a folder and names nothing in it yet, applies nothing either.
-        let own = built.problems.iter_mut().filter(|problem| file.is_some_and(|file| problem.span.source == file.id));
+        let own = built.problems.iter_mut().filter(|problem| problem.span.source == file.id);
         own.filter(|problem| problem.message == EMPTY).for_each(|problem| problem.kind = ProblemKind::Outside);
         // What is not there may be in a file beside it that nobody names, and is judged with the others.
         let Built { problems, inputs, .. } = &mut built;
@@ -250,22 +238,18 @@ impl<'s> Site<'_, 's, '_> {
                 problem.kind = ProblemKind::Refused;
             }
         }
-        let inside = format!("{folder}/");
-        flux::send_patches(&mut built, self.kustomize, |path| roots::delivered(self.recipes, &inside, path));
+        flux::send_patches(&mut built, self.kustomize, |path| {
+            roots::delivered(self.recipes, file.source.location(), path)
+        });
         let text_of = |place: Span| self.charts.text(place).or_else(|| self.paths.text(place));
-        let mut rendering = rendering(file.map_or(&folder, |file| folder_of(&file.source.path)), built, &text_of);
+        let mut rendering = rendering(folder_of(&file.source.path), built, &text_of);
         rendering.orders.extend(order.as_ref().map(Order::source));
-        rendering.orders.extend(self.plain.get(&folder));
         self.charts.unfold(&mut rendering);
         let mut world = World::new(Some(folder), rendering, self.hasher);
-        if file.is_none() && world.is_refused {
-            // Flux may be told to leave out what it cannot take. The parts are judged by themselves then.
-            world.rendering.problems.clear();
-        }
         if let Some(by) = by {
             world.call_after(by);
         }
-        world
+        Some(world)
     }
 }
 

@@ -2,17 +2,18 @@
 
 use std::collections::BTreeSet;
 
-use foldhash::HashMap;
+use foldhash::{HashMap, HashSet};
 
-use super::is_below;
-use super::leftover::up_from;
-use super::orders::{delivery, folder, foreign, in_force, is_top, top};
+use super::orders::{delivery, folder, top};
 use super::paths::folder_of;
 use crate::cluster::is_kustomization;
-use crate::compose::kustomize::{Order, join};
-use crate::compose::roots::Recipes;
+use crate::compose::kustomize::Order;
+use crate::compose::roots::{self, Recipes};
 use crate::lint::File;
-use crate::source::{SourceId, Span};
+use crate::source::Span;
+
+/// For how many orders a folder is built, at most: each build costs as much as the first.
+const MOST: usize = 20;
 
 /// One build of a folder.
 #[derive(Clone, Default)]
@@ -34,18 +35,18 @@ pub(super) struct By {
     pub(super) location: String,
 }
 
-/// The ways of the folders that are not just built as they are. `in_force` are those of the files with orders that somebody
-/// applies, `delivered` has each folder as often as somebody applies it, and `plain` are those without a kustomization.
+/// The ways of the folders that are not just built as they are. `told` are those of the files that have orders, `in_force`
+/// those of them that somebody applies, and `delivered` has each folder as often as somebody applies it.
 pub(super) fn all<'f>(
-    files: impl Iterator<Item = &'f File>,
+    files: &[&File],
+    told: impl Iterator<Item = &'f File>,
     in_force: &[&File],
     recipes: &Recipes,
     delivered: &[String],
-    plain: &HashMap<String, SourceId>,
     foreign: &BTreeSet<Span>,
 ) -> HashMap<String, Vec<Way<'f>>> {
     let mut orders: HashMap<String, Vec<Order<'f>>> = HashMap::default();
-    for file in files {
+    for file in told {
         for order in changing(file).filter(|order| !is_foreign(order, foreign)) {
             if let Some(folder) = folder(file, recipes, order.path()) {
                 orders.entry(folder).or_default().push(order);
@@ -54,8 +55,14 @@ pub(super) fn all<'f>(
     }
     let mut tellers: HashMap<String, Vec<By>> = HashMap::default();
     if orders.values().flatten().any(Order::changes_objects) {
-        for (folder, by) in in_force.iter().flat_map(|file| told_by(file, recipes, foreign)) {
+        let patched = patched(files, recipes);
+        let (changed, as_written): (Vec<&File>, Vec<&File>) =
+            in_force.iter().partition(|file| patched.contains(file.source.location()));
+        for (folder, by) in as_written.iter().flat_map(|file| told_by(file, recipes, foreign)) {
             tellers.entry(folder).or_default().push(by);
+        }
+        for (folder, _) in changed.iter().flat_map(|file| told_by(file, recipes, foreign)) {
+            tellers.remove(&folder);
         }
     }
     let ways = |(folder, orders): (String, Vec<Order<'f>>)| {
@@ -65,17 +72,24 @@ pub(super) fn all<'f>(
             Way { order, by: Some(by) }
         };
         let mut ways: Vec<Way<'f>> = tellers.remove(&folder).into_iter().flatten().map(own).collect();
-        let differ = times > 1 && ways.iter().any(|way| way.order.as_ref().is_some_and(Order::changes_objects));
-        let is_plain = plain.contains_key(&folder);
-        if !differ && !is_plain {
+        let differ = ways.iter().any(|way| way.order.as_ref().is_some_and(Order::changes_objects));
+        if !differ || !(2..=MOST).contains(&times) {
             ways = vec![Way { order: Order::of_several(&orders).filter(|_| times <= orders.len()), by: None }];
-        } else if times > ways.len() && !is_plain {
+        } else if times > ways.len() {
             // A set of applications leads there, too.
             ways.push(Way::default());
         }
         (folder, ways)
     };
     orders.into_iter().map(ways).collect()
+}
+
+/// What kustomizations with patches are made of: an order there may reach the cluster with other words than it is written in.
+fn patched<'r>(files: &[&'r File], recipes: &'r Recipes) -> HashSet<&'r str> {
+    let has_patches = |file: &&&File| {
+        is_kustomization(file.source.location()) && file.whole_text().is_none_or(|text| text.contains("patches"))
+    };
+    roots::parts_of_all(recipes, files.iter().filter(has_patches).map(|file| folder_of(file.source.location())))
 }
 
 /// The orders in a file, if any of them changes what it applies.
@@ -101,77 +115,4 @@ fn told_by(file: &File, recipes: &Recipes, foreign: &BTreeSet<Span>) -> Vec<(Str
         Some((folder, By { place: path.span, name: format!("{}{own}", file.source.path), location }))
     });
     told.collect()
-}
-
-/// A folder without a kustomization, for which Flux writes one to change its objects.
-pub(super) struct Plain<'f> {
-    pub(super) folder: String,
-    /// The first order that does.
-    pub(super) order: Order<'f>,
-    /// What that kustomization names: its files, and the first folders below it that have one of their own.
-    pub(super) resources: Vec<String>,
-}
-
-/// Those among some files.
-/// Source: fluxcd/pkg `kustomize/kustomize_generator.go`, `scanManifests`.
-pub(super) fn plain<'f>(
-    files: &(impl Iterator<Item = &'f File> + Clone),
-    told: impl Iterator<Item = &'f File> + Clone,
-    recipes: &Recipes,
-) -> Vec<Plain<'f>> {
-    let mut found = ordered_without(told.clone(), |folder| recipes.contains_key(folder));
-    if found.is_empty() {
-        return Vec::new();
-    }
-    let foreign = foreign(told.clone(), recipes);
-    let in_force = in_force(told, recipes, &foreign);
-    let counts = |order: &Order<'_>| !is_foreign(order, &foreign) && in_force.iter().any(|it| it.id == order.source());
-    // For another kustomization it stays a folder without one.
-    let is_named = |folder: &str| recipes.values().flat_map(|recipe| &recipe.names).any(|(path, _)| path == folder);
-    found.retain(|(folder, order)| counts(order) && !is_named(folder));
-    found.sort_by(|(one, _), (other, _)| one.cmp(other));
-    found.dedup_by(|(later, _), (first, _)| later == first);
-    let with_resources = |(folder, order): (String, Order<'f>)| {
-        let mut resources = BTreeSet::new();
-        for location in files.clone().map(|file| file.source.location()).filter(|it| is_below(it, &folder)) {
-            let above = up_from(folder_of(location)).take_while(|above| *above != folder);
-            match above.filter(|above| recipes.contains_key(*above)).last() {
-                Some(inner) => resources.insert(inner),
-                // One that is still to be rendered, or cannot be read.
-                None if is_kustomization(location) => return None,
-                None => matches!(location.rsplit('.').next(), Some("yaml" | "yml")) && resources.insert(location),
-            };
-        }
-        let resources: Vec<String> =
-            resources.iter().filter_map(|path| Some(format!(".{}", path.get(folder.len()..)?))).collect();
-        (!resources.is_empty()).then_some(Plain { folder, order, resources })
-    };
-    found.into_iter().filter_map(with_resources).collect()
-}
-
-/// The folders whose objects Flux is told to change, but for those that have a kustomization.
-fn ordered_without<'f>(
-    files: impl Iterator<Item = &'f File>,
-    has_kustomization: impl Fn(&str) -> bool,
-) -> Vec<(String, Order<'f>)> {
-    let mut found = Vec::new();
-    for file in files {
-        let plain = |path: &str| join(top(file), path).filter(|folder| !is_top(path) && !has_kustomization(folder));
-        let orders = file.objects.iter().filter_map(delivery).filter(|it| it.changes && it.sync.is_none());
-        if orders.flat_map(|it| &it.folders).any(|it| it.path.known().is_some_and(|path| plain(path).is_some())) {
-            let orders = changing(file).filter(|order| order.is_of_flux && order.changes_objects());
-            found.extend(orders.filter_map(|order| Some((plain(order.path())?, order))));
-        }
-    }
-    found
-}
-
-/// The folders of which something is built although no kustomization names their files: it takes all of their text.
-#[cfg(feature = "cli")]
-pub(crate) fn built_without_kustomization(files: &[File]) -> Vec<String> {
-    let folders = std::cell::LazyCell::new(|| -> foldhash::HashSet<&str> {
-        files.iter().map(|file| file.source.location()).filter(|it| is_kustomization(it)).map(folder_of).collect()
-    });
-    let found = ordered_without(files.iter().filter(|file| super::orders::has_orders(file)), |it| folders.contains(it));
-    found.into_iter().map(|(folder, _)| folder).collect()
 }
