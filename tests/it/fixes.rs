@@ -411,8 +411,8 @@ fn no_fix_meets_a_patch_that_is_not_built() {
     for (other, is_built, is_fixed) in [
         (order("prod", "") + &order("test", ""), true, true),
         (patched.clone() + &order("test", ""), true, false),
-        (patched.clone() + &order("test", ""), false, false),
         (patched.replace("[{patch:", "[{target: {kind: HelmRelease}, patch:"), false, true),
+        (patched, false, false),
         (format!("# For kubectl patch.\n{patch}"), true, false),
         (
             format!("{component}patches: [{{target: {{kind: Deployment, name: web}}, patch: \"{patch}\"}}]\n"),
@@ -440,5 +440,20 @@ fn a_finding_in_a_patch_changes_no_copy_of_its_makers() {
         let config = Config { select: vec!["missing-pdb".to_owned()], ..Config::default() };
         let report = lint(&files.map(|(path, text)| (path.to_owned(), text.to_owned())), &config);
         assert_eq!(report.diagnostics[0].finding.fix.is_some(), is_fixed, "{folder}");
+    }
+}
+
+#[test]
+fn no_fix_changes_what_was_put_aside() {
+    let web = "apiVersion: v1\nkind: Service\nmetadata: {name: web}\nspec: {selector: {app: web}, ports: [{port: 80}]}\n---\n\
+               apiVersion: apps/v1\nkind: Deployment\nmetadata: {name: web}\nspec:\n  replicas: 3\n  \
+               selector: {matchLabels: {app: web}}\n  template:\n    metadata: {labels: {app: web}}\n    \
+               spec: {containers: [{name: web, image: 'shop.net/web:1'}]}\n";
+    let config = Config { select: vec!["missing-prestop-delay".to_owned()], ..Config::default() };
+    for (path, is_fixed) in
+        [("backups/web.yaml", true), ("backups/web_20251226.yaml", false), ("archive/web.yaml", false)]
+    {
+        let report = lint(&[(path.to_owned(), web.to_owned())], &config);
+        assert_eq!(report.diagnostics[0].finding.fix.is_some(), is_fixed, "{path}");
     }
 }
