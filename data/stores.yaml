@@ -14,7 +14,7 @@
 # begins_in   where those write to as long as nobody names a folder, in words
 # variables   variables of `env` that name another folder
 # flags       arguments that do
-# apart       settings with which each server takes a folder of its own there
+# apart       settings with which, above 1, each server takes a folder of its own there
 # by_host     variables without which the official image calls the folder after its host, which is the pod
 #             Source: docker-library/docs, `rabbitmq/content.md`, "Running the daemon"
 # without     none of these may be among the words of the command: other programs of the image, and modes without a folder
@@ -187,7 +187,7 @@
   servers: [rabbitmq-server]
   folders: [/var/lib/rabbitmq, /bitnami/rabbitmq]
   variables: [RABBITMQ_MNESIA_DIR, RABBITMQ_MNESIA_BASE]
-  by_host: [RABBITMQ_NODENAME, RABBITMQ_MNESIA_DIR, HOSTNAME]
+  by_host: [RABBITMQ_NODENAME, RABBITMQ_MNESIA_DIR, NODENAME, MNESIA_DIR, HOSTNAME]
   without: [rabbitmqctl, rabbitmqadmin, rabbitmq-diagnostics]
   expendable: true
   source: https://www.rabbitmq.com/docs/clustering

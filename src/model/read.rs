@@ -18,8 +18,8 @@ use super::fields::{AUTOSCALER, BUDGET, CLAIM, CUSTOM, INGRESS, MAKER, Mapping, 
 use super::kinds::{Kind, group_of};
 use super::spelling::{self, Advice};
 use super::{
-    Body, ConfigMap, Live, Metadata, Misnamed, Namespace, Object, PriorityClass, Spanned, StorageClass, WorkloadKind,
-    served,
+    Body, ConfigMap, Field, Live, Metadata, Misnamed, Namespace, Object, PriorityClass, Spanned, StorageClass,
+    WorkloadKind, served,
 };
 use crate::repair::Repair;
 use crate::source::Span;
@@ -139,13 +139,30 @@ fn collect(
     };
     match contents(node, &kind.value) {
         Some(items) if depth > 0 => {
+            let first = objects.len();
             for item in items {
                 collect(item, (&api_version.value, &kind.value), document, depth - 1, objects, problems);
+            }
+            for object in objects.iter_mut().skip(first).filter(|_| kind.value == "Template") {
+                if let Body::Workload(workload) = &mut object.body {
+                    workload.usual_replicas = default_in(node, &workload.replicas);
+                }
             }
         }
         Some(_) => {}
         None => objects.push(object(node, list.1, document, api_version, kind, problems)),
     }
+}
+
+/// The number that an OpenShift Template fills in for `${{NAME}}`, unless it is told another one.
+fn default_in(template: Node<'_>, field: &Field<i64>) -> Option<Spanned<i64>> {
+    let Field::Unknown(Spanned { span, .. }) = field else { return None };
+    let written = template.whole_text().get(span.start as usize..span.end as usize)?;
+    let name = written.trim_matches(['"', '\'', '$', '{', '}']);
+    let mut parameters = template.get("parameters")?.value.items();
+    let value = text(parameters.find(|it| text(*it, "name").is_some_and(|own| own.value == name))?, "value")?;
+    let number = value.value.parse().ok()?;
+    Some(value.map(|_| number))
 }
 
 /// What an item of a `PodList` is that does not say so, as the API server writes them.

@@ -16,6 +16,8 @@ pub struct Workload {
     pub spec: Option<Spanned<()>>,
     /// `spec.replicas`
     pub replicas: Field<i64>,
+    /// What the parameter of an OpenShift Template that stands there is by default.
+    pub usual_replicas: Option<Spanned<i64>>,
     /// Whether a comment there says that there may be one pod only.
     pub is_sole: bool,
     /// `spec.selector`

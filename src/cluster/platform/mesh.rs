@@ -223,13 +223,13 @@ impl Cluster<'_> {
         let is_regular = is_old || native.iter().any(|key| asked(key, "false"));
         // Linkerd 2.20 uses native sidecars where Kubernetes has them (linkerd2#15267).
         let until = (self.has(Feature::NativeSidecars) && !is_regular).then_some("2.20");
-        if let Some(label) = get(LINKERD_WAIT) {
+        let asks = get("linkerd.io/inject").filter(|_| asked("linkerd.io/inject", "enabled"));
+        if let Some(label) = annotations.get(LINKERD_WAIT).or_else(|| asks.and(get(LINKERD_WAIT))) {
             let place = label.value.place()?;
             let serves = Duration::from_secs(label.value.known()?.trim().parse().ok()?);
             return Some(ProxyDrain { until, ..ProxyDrain::written(Mesh::Linkerd, serves, place) });
         }
-        let asks = get("linkerd.io/inject").filter(|_| asked("linkerd.io/inject", "enabled"))?;
-        let unread = unread(workload, LINKERD_WAIT, &[]);
+        let (asks, unread) = (asks?, unread(workload, LINKERD_WAIT, &[]));
         let place = unread.or_else(|| asks.value.place())?;
         Some(ProxyDrain {
             until,

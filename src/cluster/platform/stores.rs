@@ -190,12 +190,11 @@ impl Cluster<'_> {
             outer.volume.as_ref().and_then(volume_of).is_some_and(|volume| !lasts(volume))
                 && mounts.clone().any(|inner| inner.path.strip_suffix("/data") == Some(&outer.path))
         };
-        // In whichever order they are written, a part of the folder does not stand for it, unless that is for the data.
+        // In whichever order they are written, a part of a folder that lasts does not stand for it, unless that is for the data.
         let is_part = |inner: &Mount| {
-            !is_called_for_data(&inner.path)
-                && mounts
-                    .clone()
-                    .any(|outer| outer.path.len() < inner.path.len() && is_within(&inner.path, &outer.path))
+            let is_around = |outer: &Mount| outer.path.len() < inner.path.len() && is_within(&inner.path, &outer.path);
+            let is_kept = |outer: &Mount| outer.volume.as_ref().and_then(volume_of).is_none_or(lasts);
+            !is_called_for_data(&inner.path) && mounts.clone().any(|outer| is_around(outer) && is_kept(outer))
         };
         let used = mounts.clone().find(|mount| is_used(&mount.path) && !holds_others(mount) && !is_part(mount));
         let Some(mount) = used.or_else(|| mounts.next()) else {
@@ -235,7 +234,7 @@ impl Cluster<'_> {
             Storage::Files => Data::Unknown,
             // A variable may be the pod's name.
             _ if below.contains('$') || names_by_variable(container, &mount.path) => Data::Unknown,
-            _ if system.apart.iter().any(|name| is_set(container, name)) => Data::Own,
+            _ if system.apart.iter().any(|name| asks_for_several(container, name)) => Data::Own,
             _ if official.is_some() && system.goes_by_pod(container) => {
                 let may_be_told = has_settings(container) || container.env_from;
                 match (may_be_told, workload.is_stateful()) {
@@ -327,9 +326,11 @@ fn names_by_variable(container: ContainerRef<'_>, folder: &str) -> bool {
     words.any(|word| word.split_once(&start).is_some_and(|(_, below)| below.contains('$')))
 }
 
-/// Whether a container has a variable, or an argument that sets the same.
-fn is_set(container: ContainerRef<'_>, name: &str) -> bool {
-    container.env.iter().any(|entry| entry.name == name) || container.words().flatten().any(|word| word.contains(name))
+/// Whether a variable of a container, or an argument that sets the same, asks for more than one of something.
+fn asks_for_several(container: ContainerRef<'_>, name: &str) -> bool {
+    let one = format!("{name}=1");
+    container.env.iter().any(|entry| entry.name == name && entry.value.as_deref() != Some("1"))
+        || container.words().flatten().any(|word| word.contains(name) && !word.ends_with(&one))
 }
 
 /// Whether a container has settings that nobody here reads, or a start of its own: either may name another folder.

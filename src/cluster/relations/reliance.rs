@@ -242,6 +242,9 @@ impl Cluster<'_> {
             let place = workload.replicas.place().unwrap_or_else(|| workload.head());
             return Some(Reliance::new(place, format!("`replicas: {several}`")));
         }
+        if let Some(usual) = workload.usual_replicas.as_ref().filter(|it| it.value >= 2 && !self.can_wait(workload)) {
+            return Some(Reliance::new(usual.place(), format!("its Template has {} replicas by default", usual.value)));
+        }
         let counts = |budget: &Of<'_, Budget>| self.purpose_of(budget.object) == Purpose::Use && !budget.spares_none();
         // A chart brings its budget along for whoever installs more pods.
         if let Some(budget) = self.budgets_of(workload).find(counts).filter(|_| !self.awaits_values) {

@@ -20,13 +20,14 @@ impl Cluster<'_> {
     /// the object speaks of makes others, unless it is in the same file, is no Job, and no workload there has the object's name.
     pub(in crate::cluster) fn may_be_selected_later(&self, from: &Object, selector: &Selector) -> bool {
         let is_here = |other: &Object| other.span.source == from.span.source;
+        let is_machine = |other: &Object| MACHINES.contains(&other.kind.value.as_str());
         let has_own = || self.workloads_named(from.name()).any(|workload| is_here(workload.object));
         self.unread_near(from, MAKERS).any(|unread| {
             let name = unread.name();
             let is_beside = is_here(unread) && !unread.kind.value.ends_with("Job") && !has_own();
             is_beside || name.is_empty() || name == from.name() || selector.wanted().any(|(_, value)| value == name)
         }) || self.is_mislabelled_for(from, selector)
-            || self.custom_resources_near(from).any(|it| MACHINES.contains(&it.kind.value.as_str()))
+            || from.kind.value == "Service" && self.custom_resources_near(from).any(is_machine)
             || selector
                 .wanted()
                 .filter_map(|(_, value)| value.strip_suffix(PRIMARY))

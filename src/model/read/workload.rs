@@ -61,6 +61,7 @@ pub(super) fn workload(kind: WorkloadKind, object: &Fields<'_, '_>, metadata: &M
         kind,
         spec: Some(spec.place()),
         replicas: spec.int("replicas"),
+        usual_replicas: None,
         is_sole: spec.get("replicas").is_some_and(|it| forbids_more(it.node.whole_text(), it.key.start)),
         selector: match kind {
             WorkloadKind::ReplicationController | WorkloadKind::DeploymentConfig => plain_selector(&spec, "selector"),
@@ -163,6 +164,7 @@ fn empty(kind: WorkloadKind) -> Workload {
         kind,
         spec: None,
         replicas: Field::Absent,
+        usual_replicas: None,
         is_sole: false,
         selector: None,
         strategy: Strategy::default(),

@@ -164,13 +164,12 @@ impl Member<'_> {
 
     /// Whether another workload's member is told the same name of a group, or is called as the other half of this one's.
     pub(super) fn is_grouped_with(&self, other: &Member<'_>) -> bool {
-        let stems = [self.container, other.container].map(|it| {
-            let (stem, half) = it.workload.object.name().rsplit_once('-')?;
-            HALVES.contains(&half).then_some(stem)
-        });
-        let are_halves = matches!(stems, [Some(own), Some(theirs)] if own == theirs);
-        self.system.name == other.system.name
-            && self.group().zip(other.group()).map_or(are_halves, |(own, theirs)| own == theirs)
+        let [own, theirs] = [self.container, other.container].map(|it| it.workload.object.name().rsplit_once('-'));
+        let ends = own.zip(theirs).filter(|(own, theirs)| own.0 == theirs.0).map(|(own, theirs)| [own.1, theirs.1]);
+        let are_halves = ends.is_some_and(|ends| ends.iter().all(|end| HALVES.contains(end)));
+        // MongoDB's manual calls every replica set so.
+        let are_alike = |(own, theirs)| own == theirs && (own != "rs0" || ends.is_some());
+        self.system.name == other.system.name && self.group().zip(other.group()).map_or(are_halves, are_alike)
     }
 
     /// What its group is called.
