@@ -36,9 +36,9 @@ pub use field::{Amount, Field, Label, Labels, Spanned};
 pub use kinds::{group_of, is_custom, relevant};
 pub(crate) use kinds::{is_postgres, is_wanted};
 pub(crate) use kubectl::{kubectl, resource};
-pub use kustomization::{InlinePatch, Kustomization, SetImage, SetReplicas};
 #[cfg(feature = "cli")]
-pub(crate) use kustomization::{is_of_orders, may_meet_a_fix};
+pub(crate) use kustomization::may_meet_a_fix;
+pub use kustomization::{InlinePatch, Kustomization, SetImage, SetReplicas};
 pub use live::Live;
 pub(crate) use placeholder::{has_word_in_colons, is_token};
 pub use pod::{

@@ -15,7 +15,6 @@ pub(super) mod orders;
 pub(super) mod paths;
 mod pattern;
 pub(super) mod sets;
-mod ways;
 pub(super) mod world;
 
 use std::collections::{BTreeMap, BTreeSet};

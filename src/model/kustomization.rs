@@ -61,13 +61,10 @@ pub struct InlinePatch {
 impl InlinePatch {
     /// Whether it may change what fixes write, or depend on.
     pub(crate) fn may_meet_a_fix(&self) -> bool {
-        !self.kind.known().is_some_and(|kind| is_of_orders(kind)) && may_meet_a_fix(&self.patch)
+        let is_for_orders =
+            self.kind.known().is_some_and(|kind| ["HelmRelease", "Kustomization"].contains(&kind.as_str()));
+        !is_for_orders && may_meet_a_fix(&self.patch)
     }
-}
-
-/// Whether objects of a kind tell Flux what to apply, and have no pods themselves.
-pub(crate) fn is_of_orders(kind: &str) -> bool {
-    ["HelmRelease", "Kustomization"].contains(&kind)
 }
 
 /// Whether a patch, or values of a chart, may be about how pods stop, where they run, or how many may go.

@@ -19,7 +19,11 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
             format!(
                 "every update of {} stops {} before a new one starts",
                 workload.title(),
-                if pods == 1 { "its only pod".to_owned() } else { all_pods(pods) }
+                match pods {
+                    1 if workload.replicas.is_unknown() => "all its pods".to_owned(),
+                    1 => "its only pod".to_owned(),
+                    _ => all_pods(pods),
+                }
             ),
         )
         .label("nothing answers in between")

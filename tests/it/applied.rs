@@ -33,7 +33,7 @@ fn application(name: &str, path: &str) -> String {
 }
 
 /// A Deployment, and a budget that keeps some of its pods.
-pub(crate) fn guarded(replicas: u32, least: &str) -> String {
+fn guarded(replicas: u32, least: &str) -> String {
     format!(
         "apiVersion: apps/v1\nkind: Deployment\nmetadata: {{name: web}}\nspec:\n  replicas: {replicas}\n  \
          selector: {{matchLabels: {{app: web}}}}\n  template:\n    metadata: {{labels: {{app: web}}}}\n    \
@@ -266,4 +266,22 @@ fn a_label_that_a_kustomization_overwrites_is_mended_there() {
     let recipe = "resources: [web.yaml]\nlabels: [{pairs: {app: shop}, includeTemplates: true}]\n";
     let found = first_finding("object-rejected", &[("kustomization.yaml", recipe), ("web.yaml", &guarded(3, "1"))]);
     assert!(found["help"].as_str().unwrap().starts_with("take this label out of `kustomization.yaml`"), "{found}");
+}
+
+#[test]
+fn flux_may_be_told_to_pass_over_a_missing_component() {
+    for (may_miss, is_refused) in [(true, false), (false, true)] {
+        let order = format!(
+            "apiVersion: kustomize.toolkit.fluxcd.io/v1\nkind: Kustomization\nmetadata: {{name: apps}}\n\
+             spec: {{path: ./apps/web, components: [../backup], ignoreMissingComponents: {may_miss}}}\n"
+        );
+        let folder = project(&[
+            ("lameduck.yaml", ""),
+            ("apps/web/web.yaml", &guarded(2, "1")),
+            ("apps/web/kustomization.yaml", "resources: [web.yaml]\n"),
+            ("clusters/apps.yaml", &order),
+        ]);
+        let (_, report, _) = run(&folder, &["--output-format=concise"]);
+        assert_eq!(report.contains("error[kustomization-refused]"), is_refused, "{report}");
+    }
 }

@@ -7,11 +7,9 @@ use std::process::Command;
 
 use tempfile::TempDir;
 
-use crate::applied::guarded;
 use crate::charts::WEB;
 use crate::cli::{DEPLOYMENT, SERVICE, git, lameduck, outcome};
 use crate::support::{files_below, root};
-use crate::ways;
 
 /// A finding by what it is about: file, object, rule and severity.
 type Names = BTreeSet<String>;
@@ -294,21 +292,5 @@ fn a_finding_of_a_base_is_new_where_it_spreads_to_another_overlay() {
     for (pods, code) in [(3, 0), (6, 1)] {
         write(folder.path(), &[overlay("west", pods)]);
         assert_eq!(findings(folder.path(), &["--since=HEAD", "--select=quota-too-small"], false).1, Some(code));
-    }
-}
-
-#[test]
-fn a_hook_builds_what_a_changed_order_applies() {
-    let order =
-        |cluster: &str, pods| (format!("clusters/{cluster}.yaml"), ways::order("apps/web", &ways::scaled(pods)));
-    let recipe = ("apps/web/kustomization.yaml".to_owned(), "resources: [web.yaml]\n".to_owned());
-    let folder =
-        repository(&[("apps/web/web.yaml".to_owned(), guarded(1, "1")), recipe, order("east", 2), order("west", 2)]);
-    for (pods, code) in [(3, 0), (1, 1)] {
-        write(folder.path(), &[order("west", pods)]);
-        git(folder.path(), &["add", "--all"]);
-        for (args, in_hook) in [(&["--since=HEAD"], false), (&["clusters/west.yaml"], true)] {
-            assert_eq!(findings(folder.path(), args, in_hook).1, Some(code), "{pods} {args:?}");
-        }
     }
 }

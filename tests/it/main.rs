@@ -40,6 +40,5 @@ mod styles;
 mod support;
 mod suppress;
 mod usual;
-mod ways;
 mod workspace;
 mod yaml;

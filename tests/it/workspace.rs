@@ -10,10 +10,8 @@ use lameduck::source::{SourceId, Sources, Span};
 use lameduck::workspace::Workspace;
 use lameduck::{Role, Source, lint};
 
-use crate::applied::guarded;
 use crate::robustness::projects;
 use crate::support::{Random, all_rules};
-use crate::ways;
 
 #[test]
 fn a_changed_workspace_says_of_each_file_what_a_run_says() {
@@ -70,30 +68,6 @@ spec:
     set(&mut workspace, "web/kustomization.yaml", whole);
     files.insert("web/kustomization.yaml".to_owned(), whole.to_owned());
     assert!(compare(&workspace, &files) > 0);
-}
-
-#[test]
-fn orders_for_one_folder_come_and_go() {
-    let order = |more: &str| ways::order("web", more);
-    let (mut files, mut workspace) = (BTreeMap::new(), Workspace::default());
-    let mut blocked = Vec::new();
-    for (path, text) in [
-        ("web/web.yaml", guarded(1, "1")),
-        ("web/kustomization.yaml", "resources: [web.yaml]\n".to_owned()),
-        ("east.yaml", order(&ways::scaled(2))),
-        ("west.yaml", order("")),
-        ("web/web.yaml", guarded(2, "1")),
-        ("west.yaml", order(&ways::scaled(1))),
-        ("west.yaml", order(&ways::scaled(3))),
-        ("east.yaml", order("")),
-    ] {
-        set(&mut workspace, path, &text);
-        files.insert(path.to_owned(), text);
-        compare(&workspace, &files);
-        let report = crate::support::lint(&files.clone().into_iter().collect::<Vec<_>>(), &all_rules());
-        blocked.push(report.diagnostics.iter().any(|it| it.rule.id == "pdb-blocks-eviction"));
-    }
-    assert_eq!(blocked, [true, true, false, true, false, true, false, false]);
 }
 
 #[test]

@@ -110,7 +110,7 @@ fn told_delays(container: ContainerRef<'_>) -> impl Iterator<Item = (&OwnDelay, 
     // A script is one word of the list.
     let words = move || {
         let known = lists().filter_map(|word| Some((word.known()?, word.place()?)));
-        known.flat_map(|(text, place)| text.split_whitespace().map(move |word| (word, place)))
+        known.flat_map(|(text, place)| words_of(text).map(move |word| (word, place)))
     };
     let next = words().skip(1).map(|(word, _)| Some(word)).chain([None]);
     let flags = words().zip(next).filter_map(|((word, place), next)| {
@@ -121,6 +121,12 @@ fn told_delays(container: ContainerRef<'_>) -> impl Iterator<Item = (&OwnDelay, 
     });
     let variables = container.container.env.iter();
     flags.chain(variables.filter_map(|it| Some((delay_of_variable(&it.name)?, it.value.as_deref(), it.place))))
+}
+
+/// The words of a script, without its comments and the ends of lines that go on.
+fn words_of(script: &str) -> impl Iterator<Item = &str> {
+    let words = script.lines().flat_map(|line| line.split_whitespace().take_while(|word| !word.starts_with('#')));
+    words.filter(|word| *word != "\\")
 }
 
 /// The delay that a variable of this name asks for.
@@ -148,20 +154,30 @@ fn lasts(time: &str, unit: &str, least: Duration) -> bool {
 /// Whether a script lets its shell wait on SIGTERM before it stops anything: `trap 'sleep 15; kill $pid' TERM`, or the same
 /// in a function. One that does not wait for its program has left its place to that.
 fn traps_with_delay(script: &str) -> bool {
-    const QUOTES: [char; 3] = [' ', '\'', '"'];
     const IN_PASSING: [&str; 5] = ["#", "echo ", "printf ", "touch ", "rm "];
     let mut lines = script.lines().filter(|line| !line.trim_start().starts_with('#'));
     let delays = |line: &str| {
-        let handler = line.split_once("trap ").filter(|(_, rest)| rest.contains("TERM"))?.1.trim_start_matches(QUOTES);
-        let name = handler.split(QUOTES).next().filter(|name| !name.is_empty())?;
-        let defined = [format!("{name}()"), format!("{name} ()"), format!("function {name} ")];
-        let function = defined.iter().find_map(|head| script.split_once(head)?.1.split_once('{'));
-        let commands = function.map_or(handler, |(_, body)| body).split([';', '\n']).flat_map(|it| it.split("&&"));
-        let counts = |command: &&str| !command.is_empty() && !IN_PASSING.iter().any(|it| command.starts_with(it));
-        let time = commands.map(str::trim).find(counts)?.strip_prefix("sleep ")?;
-        Some(!is_zero(time.trim_start_matches(QUOTES).split(QUOTES).next()?))
+        let rest = line.split_once("trap ")?.1.trim_start();
+        let (handler, signals) = match rest.chars().next().filter(|first| matches!(first, '\'' | '"')) {
+            Some(quote) => rest.get(1..)?.split_once(quote)?,
+            None => rest.split_once(' ')?,
+        };
+        let body = body_of(handler.trim(), script).unwrap_or(handler);
+        let commands = body.split([';', '\n']).flat_map(|it| it.split("&&")).map(str::trim);
+        let mut commands = commands.filter(|it| !it.is_empty() && !IN_PASSING.iter().any(|word| it.starts_with(word)));
+        let time = commands.next()?.strip_prefix("sleep ")?.trim_start_matches([' ', '"']);
+        Some(signals.contains("TERM") && !time.starts_with(['0', '.']))
     };
     lines.any(|line| delays(line) == Some(true)) && script.contains("wait") && !script.contains("exec ")
+}
+
+/// What a script says from the beginning of a function's body on.
+fn body_of<'s>(function: &str, script: &'s str) -> Option<&'s str> {
+    script.match_indices(function).filter(|_| !function.is_empty()).find_map(|(at, _)| {
+        let is_whole = script.get(..at)?.chars().next_back().is_none_or(|it| it.is_whitespace() || it == ';');
+        let rest = script.get(at + function.len()..)?.trim_start_matches([' ', '(', ')', '\n']);
+        rest.strip_prefix('{').filter(|_| is_whole)
+    })
 }
 
 /// `0`, `0s`, `0m0s`

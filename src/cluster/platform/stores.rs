@@ -150,7 +150,10 @@ impl Cluster<'_> {
             Data::Shared { .. } | Data::Own | Data::Unknown => false,
         };
         let replicas = self.replicas_of(workload);
-        (ends && replicas.declared == Some(1) && replicas.lowest <= Some(1)).then_some(store)
+        let is_alone = replicas.declared == Some(1) && replicas.lowest <= Some(1);
+        // Nothing without settings knows of the others.
+        let is_for_itself = matches!(store.data, Data::ByName(_)) && replicas.declared > Some(0);
+        (ends && (is_alone || is_for_itself)).then_some(store)
     }
 
     /// Whether an update stops the first server while the second one waits for its lock: nothing asks whether this one

@@ -4,7 +4,6 @@
 use super::format::{field, items, text};
 use super::read::{self, Input, Rules};
 use crate::compose::value::{Node, Value};
-use crate::model::is_of_orders;
 use crate::source::{SourceId, Span};
 
 /// A Flux `Kustomization`, or a source of an Argo CD `Application` in its terms.
@@ -55,16 +54,6 @@ impl<'s> Order<'s> {
         field(&self.spec, "path").map(|path| path.place)
     }
 
-    /// Whether it may change more of a folder's objects than their names and images, unless they are orders themselves.
-    pub(crate) fn changes_objects(&self) -> bool {
-        let is_for_orders = |patch: &Node<'s>| {
-            let kind = field(patch, "target").and_then(|target| text(target, "kind"));
-            kind.is_some_and(is_of_orders)
-        };
-        !items(&self.spec, "patches").iter().all(is_for_orders)
-            || ["components", "replicas"].iter().any(|name| !items(&self.spec, name).is_empty())
-    }
-
     /// What is certain where several have the same folder built, each for itself: that all objects share a namespace.
     #[must_use]
     pub fn of_several(orders: &[Self]) -> Option<Self> {
@@ -99,9 +88,7 @@ impl<'s> Order<'s> {
             let known = items(&root, name);
             let is_new = |item: &&Node<'s>| {
                 item.as_str().is_none_or(|path| {
-                    // Whoever applies the order fills in its variables first.
-                    let is_left_out = path.contains("${") || may_miss && is_missing(path);
-                    !is_left_out && known.iter().all(|it| it.as_str() != Some(path))
+                    known.iter().all(|it| it.as_str() != Some(path)) && !(may_miss && is_missing(path))
                 })
             };
             let all: Vec<Node<'s>> = known.iter().chain(entry.value.items().iter().filter(is_new)).cloned().collect();

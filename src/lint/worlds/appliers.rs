@@ -106,19 +106,9 @@ impl Applier {
         if all.iter().filter_map(|applier| applier.sync.as_ref()).any(is_special) { all } else { &[] }
     }
 
-    /// The folder that it certainly applies.
-    fn folder(&self) -> Option<&str> {
-        if let Target::Folder(own) | Target::Deep(own) = &self.target { Some(own) } else { None }
-    }
-
+    /// Whether it certainly applies a folder.
     fn builds(&self, folder: &str) -> bool {
-        self.folder() == Some(folder)
-    }
-
-    /// Whether something is built of a folder for it.
-    fn has_built(&self, world: &World) -> bool {
-        world.folder.as_deref().is_some_and(|folder| self.builds(folder))
-            && world.by.as_ref().is_none_or(|by| by.place.source == self.order)
+        matches!(&self.target, Target::Folder(own) | Target::Deep(own) if own == folder)
     }
 
     /// Whether it certainly applies manifests that are in a folder.
@@ -157,27 +147,18 @@ impl Patched<'_> {
 }
 
 impl Worlds {
-    /// Those who apply folders by an order that was not put aside.
-    fn in_force(&self) -> impl Iterator<Item = &Applier> {
-        self.appliers.iter().filter(|it| it.aside.is_none())
-    }
-
-    /// The folders that the orders in some files apply.
-    pub(super) fn ordered_in<'w>(&'w self, files: &'w BTreeSet<SourceId>) -> impl Iterator<Item = &'w str> {
-        self.appliers.iter().filter(|it| files.contains(&it.order)).filter_map(Applier::folder)
-    }
-
     /// Whether Flux or Argo CD is told to apply a folder, as one of several: a single order often lies beside a draft.
     pub(in crate::lint) fn is_among_delivered(&self, folder: &str) -> bool {
         const SEVERAL: usize = 3;
         let built = self.roots.as_ref().map_or(&[][..], |(delivered, _)| delivered);
+        let in_force = || self.appliers.iter().filter(|it| it.aside.is_none());
         let is_told = |folder: &str| {
             built.iter().any(|it| it == folder)
                 || self.is_written_for_flux(folder)
-                || self.in_force().any(|it| it.builds(folder) || !it.picks && it.applies(folder))
+                || in_force().any(|it| it.builds(folder) || !it.picks && it.applies(folder))
         };
         let chart = up_from(folder).find_map(|it| it.strip_suffix("/templates"));
-        built.len().max(self.in_force().count()) >= SEVERAL && (is_told(folder) || chart.is_some_and(is_told))
+        built.len().max(in_force().count()) >= SEVERAL && (is_told(folder) || chart.is_some_and(is_told))
     }
 
     /// Whether all who apply the folder of a file leave it out.
@@ -195,10 +176,11 @@ impl Worlds {
 
     /// Whether only applications of Argo CD that were put aside lead to a folder, while others are in force.
     pub(in crate::lint) fn is_retired(&self, folder: &str) -> bool {
-        let is_reached = |folder: &str| self.in_force().any(|it| it.may_lead_to(folder));
+        let in_force = || self.appliers.iter().filter(|it| it.aside.is_none());
+        let is_reached = |folder: &str| in_force().any(|it| it.may_lead_to(folder));
         let mut own = self.appliers.iter().filter(|it| it.sync.is_some() && it.applies(folder));
         own.any(|it| it.aside.as_deref().is_some_and(|aside| !is_reached(aside)))
-            && self.in_force().next().is_some()
+            && in_force().next().is_some()
             && !is_reached(folder)
     }
 
@@ -233,26 +215,31 @@ impl Worlds {
         };
         let mut charts = self.built().filter(|it| it.rendering.is_chart && it.file.objects.iter().any(is_twin));
         let around = up_from(folder).take_while(|above| *above != top(file)).last().unwrap_or(folder);
-        let is_around = |it: &&Applier| it.folder().is_some_and(|own| is_below(own, around));
+        let is_around =
+            |it: &&Applier| matches!(&it.target, Target::Folder(own) | Target::Deep(own) if is_below(own, around));
         let of_argo_cd = || self.appliers.iter().filter(|it| it.sync.is_some());
         of_argo_cd().filter(is_around).nth(MANY - 1).is_some()
             || charts.any(|chart| of_argo_cd().any(|it| chart.rendering.orders.contains(&it.order)))
     }
 
-    /// What orders patch in a way that is not built: they are of a set, for another revision, for a folder without a
-    /// kustomization, or among too many.
+    /// What orders patch in a way that is not built: a folder is built once, with its order if there is one, and only where
+    /// it has a kustomization.
     pub(in crate::lint) fn patched_unseen(&self) -> Patched<'_> {
-        let mut seen: HashMap<(&str, SourceId), usize> = HashMap::default();
-        for (folder, world) in self.built().filter_map(|world| Some((world.folder.as_deref()?, world))) {
-            world.rendering.orders.iter().for_each(|order| *seen.entry((folder, *order)).or_default() += 1);
+        let mut by_folder: HashMap<&str, Vec<&Applier>> = HashMap::default();
+        for applier in &self.appliers {
+            if let Target::Folder(folder) | Target::Deep(folder) = &applier.target {
+                by_folder.entry(folder).or_default().push(applier);
+            }
         }
-        let patching = self.appliers.iter().filter(|it| it.patches_pods);
-        let unseen = patching.filter_map(|it| {
-            let left = seen.entry((it.folder()?, it.order)).or_default();
-            let is_seen = *left > 0;
-            *left = left.saturating_sub(1);
-            it.folder().filter(|_| !is_seen)
-        });
+        for world in self.built() {
+            let Some(folder) = world.folder.as_deref() else { continue };
+            let is_in_it =
+                |all: &Vec<&Applier>| matches!(all[..], [only] if world.rendering.orders.contains(&only.order));
+            if by_folder.get(folder).is_some_and(is_in_it) {
+                by_folder.remove(folder);
+            }
+        }
+        let unseen = by_folder.into_iter().filter(|(_, all)| all.iter().any(|it| it.patches_pods)).map(|it| it.0);
         let (built, plain): (Vec<&str>, Vec<&str>) = unseen.partition(|folder| self.recipes.contains_key(*folder));
         Patched { parts: roots::parts_of_all(&self.recipes, built), plain }
     }
@@ -268,7 +255,7 @@ pub(in crate::lint) fn keep_written(appliers: &[Applier], folder: &str, object: 
 pub(in crate::lint) fn keep_built(appliers: &[Applier], world: &World, object: &Object) -> bool {
     let orders = &world.rendering.orders;
     match &world.folder {
-        Some(folder) => keep(appliers.iter().filter(|applier| applier.has_built(world)), object)
+        Some(folder) => keep(appliers.iter().filter(|applier| applier.builds(folder)), object)
             .unwrap_or_else(|| may_keep(appliers, folder, object)),
         None if orders.is_empty() => false,
         None => orders
@@ -285,7 +272,7 @@ pub(in crate::lint) fn syncs_written(appliers: &[Applier], folder: &str) -> Vec<
 /// The same for something built.
 pub(in crate::lint) fn syncs_built(appliers: &[Applier], world: &World) -> Vec<ArgoSync> {
     let applies = |applier: &&Applier| match &world.folder {
-        Some(_) => applier.has_built(world),
+        Some(folder) => applier.builds(folder),
         None => world.rendering.orders.contains(&applier.order),
     };
     appliers.iter().filter(applies).filter_map(|applier| applier.sync.clone()).collect()

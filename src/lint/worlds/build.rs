@@ -14,7 +14,6 @@ use super::orders::has_orders;
 use super::paths::{Paths, folder_of};
 use super::pattern::Pattern;
 use super::sets::Sets;
-use super::ways::{self, By, Way};
 use super::world::{World, rendering};
 use super::{Fate, Worlds, called, flux, is_below, orders};
 use crate::cluster::{Purpose, is_kustomization};
@@ -52,8 +51,8 @@ impl Worlds {
         known.retain(|world| {
             changed.is_some() && !world.rendering.inputs.iter().any(|id| has_changed(id) || concerned.contains(id))
         });
-        let mut known: HashMap<(String, Option<By>), World> =
-            known.into_iter().filter_map(|world| Some(((world.folder.clone()?, world.by.clone()), world))).collect();
+        let mut known: HashMap<String, World> =
+            known.into_iter().filter_map(|mut world| Some((world.folder.take()?, world))).collect();
 
         // What has not changed is known.
         let known_orders = std::mem::take(&mut self.orders);
@@ -123,40 +122,38 @@ impl Worlds {
                     .unwrap_or_else(|| is_part_of_a_repository(&self.recipes, files.clone(), &in_project, &around));
             }
             is_part.store(self.is_part, Relaxed);
-            let (mut roots, ways) = self.find_roots(&files, calls, join);
+            let (mut roots, orders) = self.find_roots(&files, calls, join);
             if let Some(asked) = asked {
-                let ids = asked.iter().filter_map(|path| paths.id(path)).collect();
-                let asked = asked.iter().map(String::as_str).chain(self.ordered_in(&ids)).map(str::to_owned).collect();
-                let [near, far] = roots::concerned(&self.recipes, &roots, &asked);
+                let [near, far] = roots::concerned(&self.recipes, &roots, asked);
                 roots = near;
                 let file = |path: &str| by_folder.get(path).map(|file| file.id).or_else(|| paths.id(path));
                 let parts = |root: &String| roots::parts(&self.recipes, root).into_iter().filter_map(file).collect();
                 self.far = far.iter().map(parts).collect();
                 self.fates = self.far.iter().flatten().map(|id| (*id, Fate::Built)).collect();
             }
+            let is_known = |root: &String, known: &HashMap<String, World>| {
+                let order = orders.get(root).map(Order::source);
+                known.get(root).is_some_and(|world| order.is_none_or(|order| world.rendering.orders.contains(&order)))
+            };
             let site = Site {
                 kustomize: &kustomize,
                 by_folder: &by_folder,
                 paths: &paths,
+                orders: &orders,
                 charts: &charts,
                 recipes: &self.recipes,
                 hasher: &hasher,
             };
             let mut seen = roots.clone();
             while !roots.is_empty() {
-                let (from, mut new) = (all.len(), Vec::new());
-                for root in roots {
-                    for way in ways.get(&root).cloned().unwrap_or_else(|| vec![Way::default()]) {
-                        let order = way.order.as_ref().map(Order::source);
-                        let is_alike = |world: &World| world.rendering.orders.iter().copied().eq(order);
-                        match known.remove(&(root.clone(), way.by.clone())).filter(is_alike) {
-                            Some(world) => all.push(world),
-                            None => new.push((root.clone(), way)),
-                        }
-                    }
-                }
+                let (old, new): (Vec<String>, Vec<String>) = roots.into_iter().partition(|root| is_known(root, &known));
+                let from = all.len();
+                all.extend(old.into_iter().filter_map(|root| {
+                    let world = known.remove(&root)?;
+                    Some(World { folder: Some(root), ..world })
+                }));
                 all.extend(by_parts(join, new, PART, &|roots| {
-                    roots.into_iter().filter_map(|(folder, way)| site.build(folder, way)).collect()
+                    roots.into_iter().filter_map(|folder| site.build(folder)).collect()
                 }));
                 // Of what is refused as a whole, the parts may be right. Those that somebody else applies are judged there.
                 let refused = all.iter().skip(from).filter(|world| world.is_refused);
@@ -172,19 +169,19 @@ impl Worlds {
                 kustomize.discard(join);
             }
         }
-        all.sort_by(|a, b| a.order().cmp(&b.order()));
+        all.sort_by(|a, b| a.folder.cmp(&b.folder));
         let Self { fates, far, recipes, roots, orders, meant, appliers, by_flux, is_part, .. } = self;
         let known = Self { fates, far, recipes, roots, is_part, orders, meant, appliers, by_flux, ..Self::default() };
         Self { all, charts, hasher, ..known }.sum_up(files, &kustomizations, calls, worked_on, join)
     }
 
-    /// Works out who applies what. Answers with the folders to build, and with the ways of those that orders change.
+    /// Works out who applies what. Answers with the folders to build, and with what is changed in some of them on the way.
     fn find_roots<'f>(
         &mut self,
         files: &(impl Iterator<Item = &'f File> + Clone),
         calls: Calls<'_>,
         join: Join<'_>,
-    ) -> (BTreeSet<String>, HashMap<String, Vec<Way<'f>>>) {
+    ) -> (BTreeSet<String>, HashMap<String, Order<'f>>) {
         let all: Vec<&File> = files.clone().collect();
         let told: Vec<&File> = files.clone().filter(|file| self.orders.contains(&file.id)).collect();
         let (told, recipes, known) = (told.iter().copied(), &self.recipes, self.roots.take());
@@ -194,21 +191,20 @@ impl Worlds {
             self.appliers = Applier::all(told.clone(), recipes, &foreign, sets.appliers);
             self.by_flux = orders::by_flux(told.clone(), recipes, &foreign);
             self.meant = Pattern::all(told.clone()).into_iter().chain(sets.open).collect();
-            let in_force = orders::in_force(told.clone(), recipes, &foreign);
-            let delivered = in_force.iter().flat_map(|file| orders::delivered(file, recipes, &foreign));
-            let delivered: Vec<String> = delivered.chain(sets.delivered).collect();
-            (ways::all(&all, told.clone(), &in_force, recipes, &delivered, &foreign), delivered)
+            let mut delivered = orders::delivered_by_all(told.clone(), recipes, &foreign);
+            delivered.extend(sets.delivered);
+            (orders::changing(told.clone(), recipes, &delivered, &foreign), delivered)
         };
         // This reads documents and scripts.
         let called = || called::overlays(recipes, calls);
-        let ((ways, delivered), first) = both(join, read_orders, || known.is_none().then(called));
+        let ((orders, delivered), first) = both(join, read_orders, || known.is_none().then(called));
         let found = match known {
             Some((known, roots)) if known == delivered => roots,
             _ => roots::roots(recipes, &delivered.iter().cloned().chain(first.unwrap_or_else(called)).collect()),
         };
         let roots = found.applied.clone();
         self.roots = Some((delivered, found));
-        (roots, ways)
+        (roots, orders)
     }
 }
 
@@ -217,15 +213,17 @@ struct Site<'k, 's, 'f> {
     kustomize: &'k Kustomize<'s>,
     by_folder: &'k BTreeMap<&'k str, &'k File>,
     paths: &'s Paths<'f>,
+    orders: &'k HashMap<String, Order<'s>>,
     charts: &'s Charts,
     recipes: &'k Recipes,
     hasher: &'k RandomState,
 }
 
-impl<'s> Site<'_, 's, '_> {
-    fn build(&self, folder: String, Way { order, by }: Way<'s>) -> Option<World> {
+impl Site<'_, '_, '_> {
+    fn build(&self, folder: String) -> Option<World> {
         let file = self.by_folder.get(folder.as_str())?;
-        let mut built = self.kustomize.build_for(&folder, order.as_ref());
+        let order = self.orders.get(&folder);
+        let mut built = self.kustomize.build_for(&folder, order);
         // Who begins a folder and names nothing in it yet, applies nothing either.
         let own = built.problems.iter_mut().filter(|problem| problem.span.source == file.id);
         own.filter(|problem| problem.message == EMPTY).for_each(|problem| problem.kind = ProblemKind::Outside);
@@ -243,13 +241,9 @@ impl<'s> Site<'_, 's, '_> {
         });
         let text_of = |place: Span| self.charts.text(place).or_else(|| self.paths.text(place));
         let mut rendering = rendering(folder_of(&file.source.path), built, &text_of);
-        rendering.orders.extend(order.as_ref().map(Order::source));
+        rendering.orders.extend(order.map(Order::source));
         self.charts.unfold(&mut rendering);
-        let mut world = World::new(Some(folder), rendering, self.hasher);
-        if let Some(by) = by {
-            world.call_after(by);
-        }
-        Some(world)
+        Some(World::new(Some(folder), rendering, self.hasher))
     }
 }
 

@@ -1,4 +1,4 @@
-//! Which folders Flux and Argo CD are told to apply.
+//! Which folders Flux and Argo CD are told to apply, and what is changed on the way.
 
 use std::collections::BTreeSet;
 
@@ -9,7 +9,7 @@ use super::leftover::up_from;
 use super::paths::folder_of;
 use super::world::World;
 use crate::cluster::{Purpose, is_to_fill_in};
-use crate::compose::kustomize::join;
+use crate::compose::kustomize::{Order, join};
 use crate::compose::roots::{self, Recipes};
 use crate::lint::File;
 use crate::model::{Body, Delivery, Folder, Object};
@@ -101,12 +101,12 @@ pub(super) fn tops<'f>(files: impl Iterator<Item = &'f File>) -> BTreeSet<&'f st
 }
 
 /// Whether a path is that of the whole repository.
-pub(super) fn is_top(path: &str) -> bool {
+fn is_top(path: &str) -> bool {
     path.trim_matches(['.', '/']).is_empty()
 }
 
 /// The folder that a path in a file means.
-pub(super) fn folder(file: &File, recipes: &Recipes, path: &str) -> Option<String> {
+fn folder(file: &File, recipes: &Recipes, path: &str) -> Option<String> {
     let folder = roots::delivered(recipes, file.source.location(), path)?;
     // Any folder would do for a path without a name in it.
     (!is_top(path) || folder == top(file)).then_some(folder)
@@ -118,7 +118,7 @@ pub(super) fn applied_folder(file: &File, recipes: &Recipes, path: &str) -> Opti
 }
 
 /// The folders that the objects of a file have applied. Nobody has applied what is in a repository that is still to be named.
-pub(super) fn delivered(file: &File, recipes: &Recipes, foreign: &BTreeSet<Span>) -> Vec<String> {
+fn delivered(file: &File, recipes: &Recipes, foreign: &BTreeSet<Span>) -> Vec<String> {
     let is_draft = |folder: &&Folder| folder.repository.known().is_some_and(|address| is_to_fill_in(address));
     let paths = folders(file).filter(|folder| !is_draft(folder)).filter_map(|folder| folder.path.set());
     let paths = paths.filter(|path| !foreign.contains(&path.span));
@@ -130,13 +130,13 @@ fn only_picks(file: &File) -> bool {
     folders(file).all(|folder| folder.is_picked_from)
 }
 
-/// Those of some files whose orders count. An order is none that lies where another one has a folder built, if a
-/// kustomization there leaves it out, or whose folder is only named in a comment.
-pub(super) fn in_force<'f>(
+/// The folders that the objects of all files have applied. An order is none that lies where another one has a folder built,
+/// if a kustomization there leaves it out, or whose folder is only named in a comment.
+pub(super) fn delivered_by_all<'f>(
     files: impl Iterator<Item = &'f File>,
     recipes: &Recipes,
     foreign: &BTreeSet<Span>,
-) -> Vec<&'f File> {
+) -> Vec<String> {
     let folders = |file: &'f File| {
         (file, delivered(file, recipes, foreign), flux_folders(file, recipes, foreign).collect::<Vec<_>>())
     };
@@ -166,7 +166,7 @@ pub(super) fn in_force<'f>(
             |folder: &'f str| parts.entry(folder).or_insert_with(|| roots::parts(recipes, folder)).contains(location);
         above.peek().is_none() || above.any(|above| first(above).is_none_or(&mut leads_here))
     };
-    all.iter().map(|(file, ..)| *file).filter(|file| is_in_force(file)).collect()
+    all.iter().filter(|(file, ..)| is_in_force(file)).flat_map(|(_, folders, _)| folders).cloned().collect()
 }
 
 /// The folders that the objects of something built have applied.
@@ -191,6 +191,30 @@ fn flux_folders(file: &File, recipes: &Recipes, foreign: &BTreeSet<Span>) -> imp
     let paths = objects.filter_map(delivery).flat_map(|delivery| &delivery.folders).filter_map(|it| it.path.set());
     let paths = paths.filter(|path| !is_top(&path.value) && !foreign.contains(&path.span));
     paths.filter_map(|path| applied_folder(file, recipes, &path.value))
+}
+
+/// The orders that change what they apply, by its folder. `delivered` has each folder as often as somebody applies it.
+pub(super) fn changing<'f>(
+    files: impl Iterator<Item = &'f File>,
+    recipes: &Recipes,
+    delivered: &[String],
+    foreign: &BTreeSet<Span>,
+) -> HashMap<String, Order<'f>> {
+    let mut orders: HashMap<String, Vec<Order<'f>>> = HashMap::default();
+    let changes = |file: &&File| file.objects.iter().filter_map(delivery).any(|delivery| delivery.changes);
+    for file in files.filter(changes) {
+        let all = Order::all(file.id, file.whole_text().unwrap_or("")).into_iter();
+        for order in all.filter(|order| !order.path_place().is_some_and(|place| foreign.contains(&place))) {
+            if let Some(folder) = folder(file, recipes, order.path()) {
+                orders.entry(folder).or_default().push(order);
+            }
+        }
+    }
+    let is_all = |folder: &String, orders: &[Order<'_>]| {
+        delivered.iter().filter(|other| *other == folder).count() <= orders.len()
+    };
+    let known = orders.into_iter().filter(|(folder, orders)| is_all(folder, orders));
+    known.filter_map(|(folder, orders)| Some((folder, Order::of_several(&orders)?))).collect()
 }
 
 #[cfg(test)]

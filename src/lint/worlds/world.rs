@@ -4,7 +4,6 @@ use std::hash::{BuildHasher, RandomState};
 use std::ops::Range;
 use std::sync::OnceLock;
 
-use super::ways::By;
 use crate::cluster::Reliance;
 use crate::compose::helm::NAMESPACE;
 use crate::compose::kustomize::{Built, FINDS_NO, Object};
@@ -20,8 +19,6 @@ use crate::source::{Role, Source, SourceId, Span, to_u32};
 pub(in crate::lint) struct World {
     /// The folder that was built; `None` for what another program has made.
     pub(in crate::lint) folder: Option<String>,
-    /// The order that it is built for, where that is not the only one of a kustomization.
-    pub(super) by: Option<By>,
     pub(in crate::lint) rendering: Rendering,
     /// The text of the rendering, read like any other.
     pub(in crate::lint) file: File,
@@ -85,19 +82,7 @@ impl World {
                 }
             }
         }
-        Self { folder, by: None, rendering, file, hash, is_refused, keys: OnceLock::new(), signs: OnceLock::new() }
-    }
-
-    /// Equal for all that other programs have made, which stay as they come.
-    pub(super) fn order(&self) -> impl Ord + '_ {
-        (&self.folder, self.by.as_ref().map(|by| (&by.name, by.place.start)))
-    }
-
-    /// Calls it after an order.
-    pub(super) fn call_after(&mut self, by: By) {
-        self.rendering.name.clone_from(&by.name);
-        self.file.source.location = Some(by.location.clone());
-        self.by = Some(by);
+        Self { folder, rendering, file, hash, is_refused, keys: OnceLock::new(), signs: OnceLock::new() }
     }
 }
 

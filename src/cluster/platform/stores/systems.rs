@@ -91,6 +91,7 @@ impl System {
         let spec = container.workload.template.as_ref().map(|template| &template.spec);
         !self.by_host.is_empty()
             && !container.env.iter().any(|entry| self.by_host.contains(&entry.name))
+            && !container.words().flatten().any(|word| self.by_host.iter().any(|name| word.contains(name)))
             && spec.is_some_and(|spec| spec.hostname.is_absent() && spec.host_network.or(false) == Some(false))
     }
 

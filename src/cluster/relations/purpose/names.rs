@@ -195,7 +195,7 @@ pub(super) const APPLICATIONS: &[&str] = &["course", "courses", "docs", "labs", 
 pub(super) const IN_APPLICATIONS: &[&str] = &["archive", "workshop"];
 
 /// What environments for users are called.
-pub(super) const FOR_USERS: &[&str] = &["prod", "production", "prd", "live", "mainnet"];
+pub(super) const FOR_USERS: &[&str] = &["prod", "production", "prd", "live"];
 
 /// Folders that environments have in common.
 pub(super) const SHARED: &[&str] = &["base", "bases", "common", "shared", "default", "components"];
