@@ -87,11 +87,17 @@ fn by_name(cluster: &Cluster, store: Store<'_>, volume: &Volume) -> Finding {
     let message = format!(
         "the data of {system} in container `{name}` are gone with its pod: their folder is called after the pod, so the next one begins with an empty one"
     );
-    let step = format!("set `hostname: {name}` in the pod's `spec`");
+    // Several pods of one name would write to one folder.
+    let help = if cluster.replicas_of(workload).declared == Some(1) && cluster.autoscalers_of(workload).next().is_none()
+    {
+        taking_turns(cluster, workload, format!("set `hostname: {name}` in the pod's `spec`"))
+    } else {
+        "run it as a StatefulSet, whose pods keep their names, with `volumeClaimTemplates`".to_owned()
+    };
     Finding::at(store.container.title(), message)
         .label("has another name in each pod")
         .because(volume.place.place(), "keeps the folders of earlier pods, unused")
-        .help(after_saving(&taking_turns(cluster, workload, step)))
+        .help(after_saving(&help))
         .severity(Severity::Warning)
 }
 
