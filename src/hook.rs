@@ -25,6 +25,7 @@ pub use describe::behind_delay;
 pub use dockerfile::{Call, Dockerfile, copied, dockerfile};
 pub use entrypoint::{Entrypoint, Frame, Pid1, entrypoint, entrypoint_in};
 pub use plain::split_words;
+pub(crate) use wrappers::without_version;
 
 use effect::{Effect, Status};
 use machine::{Machine, Value};

@@ -6,6 +6,7 @@ use super::Bounds;
 use super::effect::{Effect, Status};
 use super::machine::Value;
 use super::time::seconds;
+use super::wrappers::without_version;
 
 /// A call that sleeps, with the seconds in one unit of its argument.
 type Call = (&'static str, f64);
@@ -13,8 +14,7 @@ type Call = (&'static str, f64);
 /// The effect of an interpreter, `None` when the program is none.
 pub(super) fn interpret(name: &str, arguments: &[Value]) -> Option<Effect> {
     let name = name.to_ascii_lowercase();
-    let version = |letter: char| letter.is_ascii_digit() || letter == '.';
-    let (flags, calls, harmless): (&[&str], &[Call], &[&str]) = match name.trim_end_matches(version) {
+    let (flags, calls, harmless): (&[&str], &[Call], &[&str]) = match without_version(&name) {
         "python" | "pypy" => {
             (&["-c"], &[("time.sleep", 1.0), ("sleep", 1.0), ("t.sleep", 1.0)], &["import ", "from ", "print"])
         }

@@ -5,7 +5,7 @@
 
 use super::expand::is_constant_name;
 use super::script::{Command, Item, Piece};
-use super::wrappers::{basename, is_shell};
+use super::wrappers::{basename, is_shell, without_version};
 use super::{Ineffective, shell};
 
 /// Programs whose arguments are a language of their own.
@@ -56,7 +56,7 @@ pub(super) fn mistake(command: &[&str]) -> Option<Ineffective> {
         return Some(Ineffective::ShellSyntaxWithoutShell { word: option.to_owned() });
     }
     for (index, word) in command.iter().enumerate() {
-        let name = basename(word).trim_end_matches(|letter: char| letter.is_ascii_digit() || letter == '.');
+        let name = without_version(basename(word));
         let starts_shell = matches!(name, "runuser" | "flock") && command.contains(&"-c");
         if is_shell(word) || starts_shell || INTERPRETERS.contains(&name) {
             return None;

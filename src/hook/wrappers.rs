@@ -44,6 +44,11 @@ pub(super) fn basename(path: &str) -> &str {
     name.strip_suffix(".exe").or_else(|| name.strip_suffix(".EXE")).unwrap_or(name)
 }
 
+/// What a program is called in all its versions: `python` of `python3.11`.
+pub(crate) fn without_version(name: &str) -> &str {
+    name.trim_end_matches(|letter: char| letter.is_ascii_digit() || letter == '.')
+}
+
 /// A shell with `-c`.
 #[derive(Clone, Debug)]
 pub(super) struct ShellCall<T> {

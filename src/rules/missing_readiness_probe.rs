@@ -76,7 +76,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
 /// that waits for the others would wait for ever.
 fn finds_peers(container: ContainerRef<'_>, exposure: &Exposure<'_>) -> bool {
     let service = exposure.service;
-    container.workload.is_stateful() && service.is_headless() && service.publishes_not_ready().is_none()
+    container.workload.is_stateful() && service.names_only_ready()
 }
 
 fn finding(cluster: &Cluster, container: ContainerRef<'_>, exposure: &Exposure<'_>, harm: &str) -> Finding {

@@ -260,34 +260,29 @@ fn what_a_program_fills_in_has_no_errors_in_its_form() {
     assert_eq!(severity(&format!("{reads}create(job)\n")), "error");
 }
 
-#[test]
-fn what_podman_runs_is_no_error() {
+/// How severe a misspelled field of a Pod is, where the project has another file.
+fn severity_beside(path: &str, text: &str) -> serde_json::Value {
     let pod = "apiVersion: v1\nkind: Pod\nmetadata: {name: tide}\nspec:\n  containers: [{name: tide, image: tide, \
                ports: [{containerPort: 80, hostport: 80}]}]\n";
-    let severity = |guide: &str| {
-        let folder = project(&[("k8s/tide.yaml", pod), ("docs/run.md", guide)]);
-        let (_, out, _) = run(&folder, &["--output-format", "json", "--select", "misspelled-field"]);
-        let report: serde_json::Value = serde_json::from_str(&out).unwrap();
-        report["diagnostics"][0]["severity"].as_str().unwrap().to_owned()
-    };
+    first_finding("misspelled-field", &[("k8s/tide.yaml", pod), (path, text)])["severity"].take()
+}
+
+#[test]
+fn what_podman_runs_is_no_error() {
+    let severity = |guide| severity_beside("docs/run.md", guide);
     assert_eq!(severity("podman kube play tide.yaml\n"), "info");
     assert_eq!(severity("podman kube play tide.yaml, or kubectl apply -f tide.yaml\n"), "error");
 }
 
 #[test]
 fn what_its_readme_calls_past_is_no_error() {
-    let pod = "apiVersion: v1\nkind: Pod\nmetadata: {name: tide}\nspec:\n  containers: [{name: tide, image: tide, \
-               ports: [{containerPort: 80, hostport: 80}]}]\n";
     for (readme, severity) in [
         ("# Legacy Kubernetes manifests\n", "info"),
         ("## **DEPRECATED**\n", "info"),
         ("# Legacy API\n", "error"),
         ("# Kubernetes manifests\n\n## Deprecated\n", "error"),
     ] {
-        let folder = project(&[("k8s/tide.yaml", pod), ("k8s/README.md", readme)]);
-        let (_, out, _) = run(&folder, &["--output-format", "json", "--select", "misspelled-field"]);
-        let report: serde_json::Value = serde_json::from_str(&out).unwrap();
-        assert_eq!(report["diagnostics"][0]["severity"], severity, "{readme}");
+        assert_eq!(severity_beside("k8s/README.md", readme), severity, "{readme}");
     }
 }
 

@@ -392,12 +392,14 @@ fn a_delay_is_no_safe_fix_where_each_update_waits_for_it() {
     assert_eq!(applicability("Recreate"), Some(Applicability::Unsafe));
 }
 
+/// Three pods behind a Service, without a hook.
+const UNDELAYED: &str = "apiVersion: v1\nkind: Service\nmetadata: {name: web}\nspec: {selector: {app: web}, ports: [{port: 80}]}\n---\n\
+    apiVersion: apps/v1\nkind: Deployment\nmetadata: {name: web}\nspec:\n  replicas: 3\n  \
+    selector: {matchLabels: {app: web}}\n  template:\n    metadata: {labels: {app: web}}\n    \
+    spec: {containers: [{name: web, image: 'shop.net/web:1'}]}\n";
+
 #[test]
 fn no_fix_meets_a_patch_that_is_not_built() {
-    let web = "apiVersion: v1\nkind: Service\nmetadata: {name: web}\nspec: {selector: {app: web}, ports: [{port: 80}]}\n---\n\
-               apiVersion: apps/v1\nkind: Deployment\nmetadata: {name: web}\nspec:\n  replicas: 3\n  \
-               selector: {matchLabels: {app: web}}\n  template:\n    metadata: {labels: {app: web}}\n    \
-               spec: {containers: [{name: web, image: 'shop.net/web:1'}]}\n";
     let patch = "{apiVersion: apps/v1, kind: Deployment, metadata: {name: web}, spec: {template: {spec: \
                  {containers: [{name: web, lifecycle: {preStop: {exec: {command: [sleep, '15']}}}}]}}}}";
     let order = |name: &str, more: &str| {
@@ -420,7 +422,8 @@ fn no_fix_meets_a_patch_that_is_not_built() {
             false,
         ),
     ] {
-        let mut files = vec![("web/web.yaml".to_owned(), web.to_owned()), ("ops/other.yaml".to_owned(), other.clone())];
+        let mut files =
+            vec![("web/web.yaml".to_owned(), UNDELAYED.to_owned()), ("ops/other.yaml".to_owned(), other.clone())];
         files.extend(is_built.then(|| ("web/kustomization.yaml".to_owned(), "resources: [web.yaml]\n".to_owned())));
         let report = lint(&files, &Config { select: vec!["missing-prestop-delay".to_owned()], ..Config::default() });
         let fixes: Vec<bool> = report.diagnostics.iter().map(|found| found.finding.fix.is_some()).collect();
@@ -445,15 +448,11 @@ fn a_finding_in_a_patch_changes_no_copy_of_its_makers() {
 
 #[test]
 fn no_fix_changes_what_was_put_aside() {
-    let web = "apiVersion: v1\nkind: Service\nmetadata: {name: web}\nspec: {selector: {app: web}, ports: [{port: 80}]}\n---\n\
-               apiVersion: apps/v1\nkind: Deployment\nmetadata: {name: web}\nspec:\n  replicas: 3\n  \
-               selector: {matchLabels: {app: web}}\n  template:\n    metadata: {labels: {app: web}}\n    \
-               spec: {containers: [{name: web, image: 'shop.net/web:1'}]}\n";
     let config = Config { select: vec!["missing-prestop-delay".to_owned()], ..Config::default() };
     for (path, is_fixed) in
         [("backups/web.yaml", true), ("backups/web_20251226.yaml", false), ("archive/web.yaml", false)]
     {
-        let report = lint(&[(path.to_owned(), web.to_owned())], &config);
+        let report = lint(&[(path.to_owned(), UNDELAYED.to_owned())], &config);
         assert_eq!(report.diagnostics[0].finding.fix.is_some(), is_fixed, "{path}");
     }
 }

@@ -9,7 +9,7 @@ use super::data::rows;
 use super::own_image::start;
 use super::process::{Started, shorten};
 use crate::cluster::{Cluster, ContainerRef, Image};
-use crate::hook::Pid1;
+use crate::hook::{Pid1, without_version};
 
 /// What runs programs that have no handler for SIGTERM unless they set one themselves. Go's own runtime has one.
 /// Source: pid_namespaces(7); node's `src/node.cc`, whose `SignalExit` only raises the signal once more.
@@ -130,7 +130,7 @@ impl Interpreter {
     fn of(command: &[String]) -> Option<Self> {
         let (program, arguments) = command.split_first()?;
         let name = program.rsplit('/').next().unwrap_or(program);
-        let interpreter = match name.trim_end_matches(|c: char| c.is_ascii_digit() || c == '.') {
+        let interpreter = match without_version(name) {
             "node" | "nodejs" => Self::Node,
             "python" => Self::Python,
             _ => return None,

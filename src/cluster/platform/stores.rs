@@ -188,15 +188,14 @@ impl Cluster<'_> {
         let covered =
             |path: &str| own.filter(|(image, own)| own.hides(path, image)).map(|(_, own)| own.folder.as_str());
         let is_used = |path: &str| home_beside(path).is_none() && covered(path).is_none();
+        let is_kept = |mount: &Mount| mount.volume.as_ref().and_then(volume_of).is_none_or(lasts);
         // Bitnami's charts mount the claim as `data` into an `emptyDir`.
         let holds_others = |outer: &Mount| {
-            outer.volume.as_ref().and_then(volume_of).is_some_and(|volume| !lasts(volume))
-                && mounts.clone().any(|inner| inner.path.strip_suffix("/data") == Some(&outer.path))
+            !is_kept(outer) && mounts.clone().any(|inner| inner.path.strip_suffix("/data") == Some(&outer.path))
         };
         // In whichever order they are written, a part of a folder that lasts does not stand for it, unless that is for the data.
         let is_part = |inner: &Mount| {
             let is_around = |outer: &Mount| outer.path.len() < inner.path.len() && is_within(&inner.path, &outer.path);
-            let is_kept = |outer: &Mount| outer.volume.as_ref().and_then(volume_of).is_none_or(lasts);
             !is_called_for_data(&inner.path) && mounts.clone().any(|outer| is_around(outer) && is_kept(outer))
         };
         let used = mounts.clone().find(|mount| is_used(&mount.path) && !holds_others(mount) && !is_part(mount));

@@ -65,6 +65,11 @@ impl Of<'_, Service> {
         field.map(|place| (place, PublishedBy::Field)).or(annotation.map(|place| (place, PublishedBy::Annotation)))
     }
 
+    /// Whether it is headless, and its name only leads to pods that are Ready.
+    pub fn names_only_ready(&self) -> bool {
+        self.is_headless() && self.publishes_not_ready().is_none()
+    }
+
     /// Whether it is the fixed address of one pod of a StatefulSet, for its peers.
     pub fn leads_to_one_pod(&self) -> bool {
         let pod_name = "statefulset.kubernetes.io/pod-name";

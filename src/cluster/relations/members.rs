@@ -71,7 +71,7 @@ impl Cluster<'_> {
     pub fn hides_unready_peers<'c>(&'c self, workload: WorkloadRef<'c>) -> Option<Of<'c, Service>> {
         let name = workload.service_name.known().filter(|_| self.replicas_of(workload).lowest > Some(1))?;
         let mut services = self.services_of(workload);
-        services.find(|it| it.object.name() == name && it.is_headless() && it.publishes_not_ready().is_none())
+        services.find(|it| it.object.name() == name && it.names_only_ready())
     }
 
     /// Whether nothing can make the StatefulSet of a name for a Service: no manifest, no template, no operator.
