@@ -404,7 +404,7 @@ impl Cluster<'_> {
         Some(self.object(subject.object()?)?.span.source)
     }
 
-    pub(in crate::cluster) fn object(&self, id: u32) -> Option<&Object> {
+    pub(crate) fn object(&self, id: u32) -> Option<&Object> {
         self.objects.get(id as usize).map(Deref::deref)
     }
 

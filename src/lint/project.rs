@@ -10,6 +10,7 @@ mod generated;
 mod intent;
 mod live;
 mod lost;
+mod mended;
 mod namesakes;
 mod one_node;
 mod outdated;
@@ -278,6 +279,7 @@ impl<'f> Project<'f> {
             only.is_none_or(|only| places.any(|place| only.contains(&place.source)))
         });
         diagnostics.extend(self.finish_built(built));
+        mended::settle(&mut diagnostics, self, &groups);
         intent::settle(&mut diagnostics, |id| self.file(id));
         copies::settle(&mut diagnostics, &self.files);
         frozen::settle(&mut diagnostics, &self.files);

@@ -7,6 +7,7 @@ mod build;
 mod called;
 mod causes;
 mod charts;
+pub(super) mod delivered;
 pub(super) mod dropped;
 mod fates;
 mod flux;
@@ -226,6 +227,12 @@ impl Worlds {
     /// kustomization.
     pub(super) fn is_written_for_flux(&self, folder: &str) -> bool {
         leftover::is_written_for_flux(folder, &self.by_flux, &self.recipes)
+    }
+
+    /// The folders without a kustomization from which Flux comes to the plain files of one.
+    pub(super) fn listed_by_flux<'p>(&self, folder: &'p str) -> impl Iterator<Item = &'p str> {
+        let plain = leftover::up_from(folder).take_while(|it| !self.recipes.contains_key(*it));
+        plain.filter(|it| self.by_flux.contains(*it))
     }
 
     /// Whether the objects of a file are related to others as they are written.

@@ -25,7 +25,7 @@ fn a_broken_folder_matters_where_somebody_may_build_it() {
 }
 
 /// An application of Argo CD that applies a folder.
-fn application(name: &str, path: &str) -> String {
+pub(crate) fn application(name: &str, path: &str) -> String {
     format!(
         "apiVersion: argoproj.io/v1alpha1\nkind: Application\nmetadata: {{name: {name}}}\n\
          spec:\n  source:\n    repoURL: https://git.shop.net/shop.git\n    path: {path}\n"
@@ -33,7 +33,7 @@ fn application(name: &str, path: &str) -> String {
 }
 
 /// A Deployment, and a budget that keeps some of its pods.
-fn guarded(replicas: u32, least: &str) -> String {
+pub(crate) fn guarded(replicas: u32, least: &str) -> String {
     format!(
         "apiVersion: apps/v1\nkind: Deployment\nmetadata: {{name: web}}\nspec:\n  replicas: {replicas}\n  \
          selector: {{matchLabels: {{app: web}}}}\n  template:\n    metadata: {{labels: {{app: web}}}}\n    \

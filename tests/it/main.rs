@@ -25,6 +25,7 @@ mod hook;
 mod kustomize;
 mod layers;
 mod live;
+mod mended;
 mod model;
 mod pages;
 mod picture;

@@ -23,20 +23,28 @@ const ADDING: [&str; 4] = ["patches", "images", "components", "replicas"];
 impl<'s> Order<'s> {
     /// Those in a file.
     pub fn all(source: SourceId, text: &'s str) -> Vec<Self> {
-        let input = Input { source, text };
-        let specs = |document: &Node<'s>| {
-            let said = |name| document.get(name).and_then(Node::as_str).unwrap_or("");
-            let Some(spec) = document.get("spec") else { return Vec::new() };
-            match (said("apiVersion").split('/').next(), said("kind")) {
-                (Some("kustomize.toolkit.fluxcd.io"), "Kustomization") => vec![spec.clone()],
-                (Some("argoproj.io"), "Application") => {
-                    spec.get("source").into_iter().chain(items(spec, "sources")).filter_map(of_argo).collect()
-                }
-                _ => Vec::new(),
-            }
-        };
+        Self::read(Input { source, text }, specs)
+    }
+
+    /// The same, and the templates of each `ApplicationSet`, with their placeholders.
+    pub(crate) fn with_those_of_sets(source: SourceId, text: &'s str) -> Vec<Self> {
+        let specs = |it: &Node<'s>| it.at(&["spec", "template", "spec"]).map_or_else(|| specs(it), of_application);
+        Self::read(Input { source, text }, specs)
+    }
+
+    /// What a `.argocd-source.yaml` says, if that is more than names and images.
+    pub(crate) fn of_overrides(source: SourceId, text: &'s str) -> Option<Self> {
+        Self::read(Input { source, text }, |it| Vec::from_iter(of_argo(it))).into_iter().find(Self::reshapes)
+    }
+
+    fn read(input: Input<'s>, specs: impl Fn(&Node<'s>) -> Vec<Node<'s>>) -> Vec<Self> {
         let documents = read::documents(input, Rules::Resource).values;
         documents.iter().flat_map(specs).map(|spec| Self { input, spec }).collect()
+    }
+
+    /// Whether it changes more than names and images.
+    pub(crate) fn reshapes(&self) -> bool {
+        ADDING.iter().any(|name| *name != "images" && !items(&self.spec, name).is_empty())
     }
 
     /// The file that it is in.
@@ -99,13 +107,28 @@ impl<'s> Order<'s> {
     }
 }
 
+/// What the orders of a document say.
+fn specs<'s>(document: &Node<'s>) -> Vec<Node<'s>> {
+    let said = |name| document.get(name).and_then(Node::as_str).unwrap_or("");
+    match (said("apiVersion").split('/').next(), said("kind"), document.get("spec")) {
+        (Some("kustomize.toolkit.fluxcd.io"), "Kustomization", Some(spec)) => vec![spec.clone()],
+        (Some("argoproj.io"), "Application", Some(spec)) => of_application(spec),
+        _ => Vec::new(),
+    }
+}
+
+fn of_application<'s>(spec: &Node<'s>) -> Vec<Node<'s>> {
+    let sources = spec.get("source").into_iter().chain(items(spec, "sources"));
+    sources.filter(|source| source.get("path").is_some()).filter_map(of_argo).collect()
+}
+
 /// What a source of Argo CD's says below `kustomize`, as Flux would. Images are written in another way, and left out.
 fn of_argo<'s>(source: &Node<'s>) -> Option<Node<'s>> {
     // What is pinned is made for other files than these.
     if !matches!(text(source, "targetRevision").unwrap_or(""), "" | "HEAD" | "main" | "master") {
         return None;
     }
-    let (mut spec, path) = (source.get("kustomize")?.clone(), source.entry("path")?.clone());
+    let (mut spec, path) = (source.get("kustomize")?.clone(), source.entry("path").cloned());
     spec.entries_mut()?;
     spec.remove("images");
     if let Some(namespace) = spec.remove("namespace") {
@@ -119,7 +142,7 @@ fn of_argo<'s>(source: &Node<'s>) -> Option<Node<'s>> {
             item.set(count.key, count.key_place, Node { value: Value::Plain(number), place: count.value.place });
         }
     }
-    [Some(path), counts].into_iter().flatten().for_each(|entry| spec.set(entry.key, entry.key_place, entry.value));
+    [path, counts].into_iter().flatten().for_each(|entry| spec.set(entry.key, entry.key_place, entry.value));
     Some(spec)
 }
 

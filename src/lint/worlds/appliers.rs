@@ -15,13 +15,13 @@ use crate::cluster::Purpose;
 use crate::compose::roots::{self, Recipes};
 use crate::lint::File;
 use crate::model::{ArgoSync, Body, Kept, Object};
-use crate::source::{SourceId, Span};
+use crate::source::Span;
 
 /// Who applies a folder, and what stays as it is in the cluster then.
 pub(in crate::lint) struct Applier {
-    /// The file that says so.
-    order: SourceId,
-    /// Its folder, if that is called as one for what was put aside.
+    /// Where that is said: a path, or a whole set.
+    pub(super) place: Span,
+    /// The folder of that file, if that is called as one for what was put aside.
     aside: Option<String>,
     target: Target,
     /// The files of its folder that it leaves out. As with Argo CD, `*` goes into folders.
@@ -55,7 +55,7 @@ impl Applier {
         let keeps = delivery(set).map(|delivery| delivery.keeps.clone()).unwrap_or_default();
         let patches_pods = delivery(set).is_some_and(|delivery| delivery.patches_pods);
         Self {
-            order: file.id,
+            place: set.span,
             aside: aside(file),
             target,
             exclude: None,
@@ -86,7 +86,7 @@ impl Applier {
                     None => Target::Open(Pattern::of(file, folder)?),
                 };
                 Some(Self {
-                    order: file.id,
+                    place: folder.path.span()?,
                     aside: aside(file),
                     target,
                     exclude: folder.exclude.known().and_then(|glob| Some(Glob::new(glob).ok()?.compile_matcher())),
@@ -104,6 +104,10 @@ impl Applier {
     pub(in crate::lint) fn unless_usual(all: &[Self]) -> &[Self] {
         let is_special = |sync: &ArgoSync| sync.is_on_server || sync.replaces || !sync.ignores.is_empty();
         if all.iter().filter_map(|applier| applier.sync.as_ref()).any(is_special) { all } else { &[] }
+    }
+
+    pub(super) fn is_argo_cd(&self) -> bool {
+        self.sync.is_some()
     }
 
     /// Whether it certainly applies a folder.
@@ -159,6 +163,14 @@ impl Worlds {
         };
         let chart = up_from(folder).find_map(|it| it.strip_suffix("/templates"));
         built.len().max(in_force().count()) >= SEVERAL && (is_told(folder) || chart.is_some_and(is_told))
+    }
+
+    /// All who may apply a folder as a whole. A kustomization above it decides by itself what belongs to it.
+    pub(super) fn appliers_of(&self, folder: &str) -> Vec<&Applier> {
+        let above: Vec<&str> = self.listed_by_flux(folder_of(folder)).collect();
+        let leads_here =
+            |it: &Applier| it.builds(folder) || it.may_apply(folder) || above.iter().any(|above| it.builds(above));
+        self.appliers.iter().filter(|it| it.aside.is_none() && leads_here(it)).collect()
     }
 
     /// Whether all who apply the folder of a file leave it out.
@@ -219,7 +231,7 @@ impl Worlds {
             |it: &&Applier| matches!(&it.target, Target::Folder(own) | Target::Deep(own) if is_below(own, around));
         let of_argo_cd = || self.appliers.iter().filter(|it| it.sync.is_some());
         of_argo_cd().filter(is_around).nth(MANY - 1).is_some()
-            || charts.any(|chart| of_argo_cd().any(|it| chart.rendering.orders.contains(&it.order)))
+            || charts.any(|chart| of_argo_cd().any(|it| chart.rendering.orders.contains(&it.place.source)))
     }
 
     /// What orders patch in a way that is not built: a folder is built once, with its order if there is one, and only where
@@ -234,7 +246,7 @@ impl Worlds {
         for world in self.built() {
             let Some(folder) = world.folder.as_deref() else { continue };
             let is_in_it =
-                |all: &Vec<&Applier>| matches!(all[..], [only] if world.rendering.orders.contains(&only.order));
+                |all: &Vec<&Applier>| matches!(all[..], [only] if world.rendering.orders.contains(&only.place.source));
             if by_folder.get(folder).is_some_and(is_in_it) {
                 by_folder.remove(folder);
             }
@@ -258,9 +270,9 @@ pub(in crate::lint) fn keep_built(appliers: &[Applier], world: &World, object: &
         Some(folder) => keep(appliers.iter().filter(|applier| applier.builds(folder)), object)
             .unwrap_or_else(|| may_keep(appliers, folder, object)),
         None if orders.is_empty() => false,
-        None => orders
-            .iter()
-            .all(|order| keep(appliers.iter().filter(|applier| applier.order == *order), object).unwrap_or(false)),
+        None => orders.iter().all(|order| {
+            keep(appliers.iter().filter(|applier| applier.place.source == *order), object).unwrap_or(false)
+        }),
     }
 }
 
@@ -273,7 +285,7 @@ pub(in crate::lint) fn syncs_written(appliers: &[Applier], folder: &str) -> Vec<
 pub(in crate::lint) fn syncs_built(appliers: &[Applier], world: &World) -> Vec<ArgoSync> {
     let applies = |applier: &&Applier| match &world.folder {
         Some(folder) => applier.builds(folder),
-        None => world.rendering.orders.contains(&applier.order),
+        None => world.rendering.orders.contains(&applier.place.source),
     };
     appliers.iter().filter(applies).filter_map(|applier| applier.sync.clone()).collect()
 }

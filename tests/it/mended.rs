@@ -1,0 +1,79 @@
+//! What Flux and Argo CD mend on the way, by patches that are in no build.
+
+use crate::applied::{application, guarded};
+use crate::cli::{project, run};
+
+const RECIPE: (&str, &str) = ("apps/web/kustomization.yaml", "resources: [web.yaml]\n");
+
+fn flux(path: &str, changes: &str) -> String {
+    format!(
+        "apiVersion: kustomize.toolkit.fluxcd.io/v1\nkind: Kustomization\nmetadata: {{name: apps}}\n\
+         spec: {{path: {path}, {changes}}}\n"
+    )
+}
+
+fn scaled(replicas: u32) -> String {
+    format!(
+        "patches: [{{target: {{kind: Deployment}}, patch: '- {{op: add, path: /spec/replicas, value: {replicas}}}'}}]"
+    )
+}
+
+/// How bad a budget is that keeps both pods as it is written, beside some other files.
+fn severity(files: &[(&str, &str)]) -> String {
+    let web = guarded(2, "2");
+    let folder = project(&[&[("lameduck.yaml", ""), ("apps/web/web.yaml", &*web)], files].concat());
+    let (_, report, _) = run(&folder, &["--select=pdb-blocks-eviction", "--output-format=concise"]);
+    assert!(report.starts_with("apps/web/web.yaml:14:"), "{report}");
+    let severity = report.split([' ', '[']).nth(1).unwrap().to_owned();
+    if severity == "info" {
+        assert!(report.contains("on the way to the cluster"), "{report}");
+        assert_eq!(run(&folder, &["--select=pdb-blocks-eviction", "--diff", "--unsafe-fixes"]).1, "");
+    }
+    severity
+}
+
+#[test]
+fn an_error_stays_unless_each_of_several_orders_mends_it() {
+    let eu = flux("./apps/web", &scaled(3));
+    let with = |us: &str| severity(&[RECIPE, ("eu/apps.yaml", &eu), ("us/apps.yaml", &flux("./apps/web", us))]);
+    assert_eq!(with(&scaled(4)), "info");
+    assert_eq!(with(&scaled(2)), "error");
+    assert_eq!(with("prune: true"), "error");
+    assert_eq!(with(&format!("namePrefix: us-, targetNamespace: us, {}", scaled(2))), "error");
+    assert_eq!(with(&scaled(4).replace("/spec/", "/nothing/")), "error");
+}
+
+#[test]
+fn flux_patches_all_that_it_finds_below_a_folder_without_a_kustomization() {
+    for (replicas, due) in [(3, "info"), (2, "error")] {
+        let order = flux("./apps", &scaled(replicas));
+        assert_eq!(severity(&[("eu/apps.yaml", &order)]), due);
+        assert_eq!(severity(&[("eu/apps.yaml", &order), RECIPE]), due);
+    }
+}
+
+#[test]
+fn the_template_of_a_set_mends_what_it_leads_to() {
+    for (generator, path, replicas, due) in [
+        ("git: {directories: [{path: apps/*}]}", "{{path}}", 3, "info"),
+        ("git: {directories: [{path: apps/*}]}", "{{path}}", 2, "error"),
+        ("clusters: {}", "apps/web", 3, "info"),
+        ("clusters: {}", "apps/api", 3, "error"),
+    ] {
+        let set = format!(
+            "apiVersion: argoproj.io/v1alpha1\nkind: ApplicationSet\nmetadata: {{name: apps}}\nspec:\n  \
+             generators:\n  - {generator}\n  template:\n    spec:\n      source:\n        \
+             repoURL: https://git.shop.net/shop.git\n        path: '{path}'\n        kustomize: {{{}}}\n",
+            scaled(replicas)
+        );
+        assert_eq!(severity(&[RECIPE, ("argocd/apps.yaml", &set)]), due, "{set}");
+    }
+}
+
+#[test]
+fn only_argo_cd_reads_the_overrides_in_a_folder() {
+    let overrides = format!("kustomize: {{{}}}\n", scaled(3));
+    let by = |order: &str| severity(&[RECIPE, ("apps/web/.argocd-source.yaml", &overrides), ("eu/web.yaml", order)]);
+    assert_eq!(by(&application("web", "apps/web")), "info");
+    assert_eq!(by(&flux("./apps/web", "prune: true")), "error");
+}
