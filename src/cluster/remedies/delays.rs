@@ -93,11 +93,11 @@ impl Cluster<'_> {
         // 0 and less are a defect of their own, which asks for the default at least.
         let least = if grace.written.is_some_and(|written| written <= 0) { DEFAULT_GRACE_PERIOD } else { 0 };
         // One that is written was chosen for the program, which is to keep all of it behind a first delay. So is one of a
-        // program that is told a time of its own, in whatever unit.
+        // program that is told a time of its own, in whatever unit, or that has data to write out.
         // A cluster prints the default, too.
         let is_written =
             grace.written.is_some_and(|written| written > DEFAULT_GRACE_PERIOD || !self.is_live(container.workload.id));
-        let is_chosen = (is_written || names_stop_time(container))
+        let is_chosen = (is_written || names_stop_time(container) || self.keeps_data(container.workload))
             && (DEFAULT_GRACE_PERIOD..GENEROUS).contains(&grace.seconds)
             && self.stop_time(container).is_none()
             && !self.containers(container.workload).any(|other| self.has_hook(other));

@@ -7,7 +7,7 @@ use super::operations;
 use super::patches::{FINDS_NO, How, Patch};
 use super::select::Selector;
 use crate::compose::value::{Node, Value};
-use crate::model::{Problem, ProblemKind};
+use crate::model::{Problem, ProblemKind, group_of, is_custom};
 use crate::near;
 use crate::source::Span;
 
@@ -125,6 +125,14 @@ impl Merge<'_> {
 pub(super) fn of_other_kind<'o, 's>(objects: &'o [Object<'s>], kind: &str, name: &str) -> Option<&'o Object<'s>> {
     let makes_pods = |object: &&Object<'_>| MAKERS.contains(&kind) && MAKERS.contains(&object.kind());
     objects.iter().filter(makes_pods).find(|object| object.is_or_was(name))
+}
+
+/// The custom resource of a name, where a patch takes it for another kind of the same makers: `kyverno.io` has
+/// `policies.kyverno.io`.
+pub(super) fn of_same_makers<'o, 's>(objects: &'o [Object<'s>], version: &str, name: &str) -> Option<&'o Object<'s>> {
+    let domain = |version| group_of(version).rsplit('.').take(2);
+    let is_theirs = |object: &&'o Object<'s>| domain(object.api_version()).eq(domain(version));
+    objects.iter().filter(is_theirs).find(|object| object.is_or_was(name)).filter(|_| is_custom(group_of(version)))
 }
 
 /// Whether an item of `patches` names an object.

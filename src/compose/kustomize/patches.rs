@@ -3,7 +3,7 @@
 use super::format::{self, field, help, is_on, refused};
 use super::lists::{Items, type_of};
 use super::merge::{Directive, Merge, deletes};
-use super::misses::of_other_kind;
+use super::misses::{of_other_kind, of_same_makers};
 use super::object::{self, Object};
 use super::operations;
 use super::read::{Documents, HEAD};
@@ -243,13 +243,26 @@ fn meant_by(objects: &[Object<'_>], patch: &Node<'_>, is_open: bool) -> Result<u
                         help(Problem { related, ..problem }, step)
                     }
                     (None, Some(near)) => help(problem, format!("did you mean `{near}`?")),
-                    (None, None) => {
-                        help(problem, "correct the name, add the object to `resources`, or remove the patch")
-                    }
+                    (None, None) => without_object(problem, of_same_makers(objects, version, name)),
                 },
             }))
         }
     }
+}
+
+/// The ways on for a patch that nothing comes near. To remove it is none where its object may have got another kind: that
+/// would be applied without what the patch is there for.
+fn without_object(problem: Problem, namesake: Option<&Object<'_>>) -> Problem {
+    let Some(other) = namesake else {
+        return help(problem, "correct the name, add the object to `resources`, or remove the patch");
+    };
+    let related = Some((other.place(), "this has its name".to_owned()));
+    let (version, kind) = (other.api_version(), other.kind());
+    let step = format!(
+        "if the {kind} has taken its place, write `apiVersion: {version}` and `kind: {kind}`, with that kind's fields; \
+         else add the object to `resources`"
+    );
+    help(Problem { related, ..problem }, step)
 }
 
 /// How the message begins about a patch without an object.
