@@ -61,8 +61,8 @@ const BEGINNINGS: &[&str] = &[
 /// Programs that build or apply manifests.
 const BUILDERS: &[&str] = &["kustomize", "kubectl", "oc", "helm", "skaffold"];
 
-/// Programs that change manifests.
-const EDITORS: &[&str] = &["envsubst", "jsonnet", "sed", "yq"];
+/// Programs that change manifests, or fetch them.
+const EDITORS: &[&str] = &["awk", "curl", "envsubst", "jsonnet", "sed", "wget", "yq"];
 
 /// What builders are told to do.
 const VERBS: &[&str] = &["apply", "build", "create", "diff", "install", "kustomize", "replace", "template", "upgrade"];
@@ -186,7 +186,8 @@ pub(super) fn commands_in(folder: &Path) -> Arc<[Command]> {
         let text = read(&file).unwrap_or_default().replace("\\\n", " ");
         let lines = text.lines().filter(|line| !line.trim_start().starts_with('#'));
         let changes = |line: &&str| {
-            line.split([' ', '\t', '(', '"', '\'', '`', '=']).any(|word| EDITORS.contains(&word) || is_builder(word))
+            line.split([' ', '\t', '(', '"', '\'', '`', '=', '@'])
+                .any(|word| EDITORS.contains(&word) || is_builder(word))
         };
         let file = slashes(file.strip_prefix(&top).unwrap_or(&file)).into_owned();
         lines.filter(changes).map(|line| Command { file: file.clone(), line: line.to_owned() }).collect::<Vec<_>>()

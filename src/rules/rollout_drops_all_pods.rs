@@ -72,14 +72,16 @@ fn all_nodes(cluster: &Cluster, workload: WorkloadRef<'_>) -> Option<Finding> {
     let has_to =
         || cluster.containers(workload).any(|it| it.image().is_some_and(|image| image.contains("longhorn-manager")));
     (all && cluster.strategy_of(workload) == StrategyKind::Rolling && !has_to()).then(|| {
-        Finding::at(
+        let finding = Finding::at(
             amount.place(),
             format!("a rolling update of {} may stop its pods on all nodes at once", workload.title()),
         )
         .label("all of them")
         .help("set `maxUnavailable: 1`, or a small percentage")
-        .repair(set_here(Repair::risky("set `maxUnavailable: 1`"), amount, 1))
         .severity(Severity::Warning)
-        .about(workload.subject())
+        .about(workload.subject());
+        // What nobody misses for a moment is updated at once on purpose: node by node that takes hours.
+        let is_missed = cluster.is_missed(&finding);
+        finding.repair(is_missed.then(|| set_here(Repair::risky("set `maxUnavailable: 1`"), amount, 1)))
     })
 }

@@ -516,6 +516,22 @@ fn no_budget_is_added_in_the_way_of_a_script() {
 }
 
 #[test]
+fn nothing_is_fixed_in_a_file_that_a_script_writes_anew() {
+    let web = deployment("          image: registry.tide.net/tide:1");
+    for (path, command, is_fixed) in [
+        ("Makefile", "@curl -sLo k8s/web.yaml https://tide.net/web.yaml", false),
+        ("k8s/Makefile", "helm template tide tide/tide >./web.yaml", false),
+        ("Makefile", "envsubst < k8s/web.yaml > web.yaml", true),
+        ("Makefile", "echo $$(envsubst < k8s/web.yaml) > k8s/web.yaml", true),
+        ("Makefile", "envsubst < more.txt >> k8s/web.yaml", true),
+    ] {
+        let script = format!("all:\n\t{command}\n");
+        let folder = project(&[("k8s/web.yaml", &web), ("k8s/service.yaml", SERVICE), (path, &script)]);
+        assert_eq!(run(&folder, &["--diff"]).1.contains("preStop"), is_fixed, "{command}");
+    }
+}
+
+#[test]
 fn settings_that_a_generator_takes_in_tell_the_stop_time() {
     let web = deployment(
         "          image: registry.tide.net/tide:1\n          command: [gunicorn, -c, /etc/tide/gunicorn.conf.py]\n          \

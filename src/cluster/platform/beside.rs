@@ -142,8 +142,13 @@ impl Repositories {
 
     /// The path of the nearest script or pipeline above a manifest that has a certain command.
     pub(crate) fn script_with(&self, location: &str, is_it: impl Fn(&str) -> bool) -> Option<String> {
+        self.script_where(location, |command| is_it(&command.line))
+    }
+
+    /// The same where it matters in which file the command is.
+    pub(crate) fn script_where(&self, location: &str, is_it: impl Fn(&Command) -> bool) -> Option<String> {
         let folders = (self.commands)(location);
-        folders.iter().flat_map(|commands| commands.iter()).find(|it| is_it(&it.line)).map(|it| it.file.clone())
+        folders.iter().flat_map(|commands| commands.iter()).find(|it| is_it(it)).map(|it| it.file.clone())
     }
 
     /// Whether a pipeline above a manifest applies something of the project to a cluster.

@@ -1,7 +1,9 @@
 //! Fixes that would get in the way of a script or a pipeline, which does more to a manifest than to apply it.
 
 use crate::cluster::Repositories;
+use crate::compose::kustomize::join;
 use crate::lint::File;
+use crate::lint::worlds::paths::folder_of;
 use crate::repair::{Change, Repair};
 use crate::report::Diagnostic;
 use crate::rule::Group;
@@ -30,6 +32,7 @@ pub(super) fn settle(diagnostics: &mut [Diagnostic], repositories: &Repositories
         let Some(file) = files.get(place.source.0 as usize).copied().flatten() else { continue };
         let reason = done_instead(diagnostic, repositories, &file.source)
             .or_else(|| written_by_jsonnet(repositories, &file.source))
+            .or_else(|| written_anew(repositories, &file.source))
             .or_else(|| applies_base(diagnostic, repositories, &file.source))
             .or_else(|| needs_one_object(repair, repositories, &file.source))
             .or_else(|| {
@@ -80,6 +83,29 @@ fn written_by_jsonnet(repositories: &Repositories, source: &Source) -> Option<St
     };
     let script = repositories.script_with(source.location(), writes_here)?;
     Some(format!("; in the Jsonnet from which `{script}` writes this file"))
+}
+
+/// `curl -o web.yaml` and `helm template > web.yaml` write over what is there. A command that reads the file, too, keeps a fix,
+/// and `kubectl get` or `kubectl create` is how somebody began it.
+fn written_anew(repositories: &Repositories, source: &Source) -> Option<String> {
+    const INTO: &[&str] = &[">", "-o", "-O", "-Lo", "-sLo", "--output"];
+    let own = source.within_project();
+    let name = own.rsplit('/').next()?;
+    let script = repositories.script_where(source.location(), |command| {
+        if !command.line.contains(name) || ["kubectl get", "kubectl create"].iter().any(|it| command.line.contains(it))
+        {
+            return false;
+        }
+        let is_own = |path: &str| {
+            let path = path.trim_matches(['"', '\'', ';', '<', ')']);
+            ["", folder_of(&command.file)].iter().any(|from| join(from, path).as_deref() == Some(own))
+        };
+        let line = command.line.replace(">>", " appends ").replace('>', " > ");
+        let pairs = line.split_whitespace().zip(line.split_whitespace().skip(1));
+        let mut uses = pairs.filter(|(_, path)| is_own(path)).peekable();
+        uses.peek().is_some() && uses.all(|(before, _)| INTO.contains(&before))
+    })?;
+    Some(format!("; in a patch, or where it comes from: `{script}` writes this file anew"))
 }
 
 /// `kubectl set` and `kubectl rollout` fail at an object without pods, and `yq` writes to each one of a file.
