@@ -50,10 +50,10 @@ pub(super) fn mind_others(found: &mut [Instance], is_template: impl Fn(SourceId)
             }
             (_, 0) => continue,
             (true, others) => {
-                format!("prints {}, too: let the values decide", count(others, "other object"))
+                format!("prints {} that may not need it: let the values decide", count(others, "other object"))
             }
             (false, others) => {
-                format!("changes {}, too: do it in a patch for this one", count(others, "other object"))
+                format!("changes {} that may not need it: do it in a patch for this one", count(others, "other object"))
             }
         };
         for help in all.iter_mut().filter_map(|one| one.found.1.help.as_mut()) {
