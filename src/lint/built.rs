@@ -20,7 +20,7 @@ use std::sync::{Arc, OnceLock};
 
 use super::project::reach::Reported;
 use super::project::{Found, Group, RUNS_LAST, Step, run, weigh};
-use super::worlds::appliers::{Applier, keep_built, syncs_built};
+use super::worlds::appliers::{Applier, keep_built, syncs_built, syncs_gathered};
 use super::worlds::world::World;
 use super::worlds::{Worlds, dropped};
 use super::{File, Project, locate};
@@ -175,7 +175,10 @@ impl Project<'_> {
             let keep = |object: &Object| is_looked_up || alike.iter().all(|world| keep_built(appliers, world, object));
             project.cluster.leave_scales(keep);
             let syncs: Vec<_> = alike.iter().flat_map(|world| syncs_built(appliers, world)).collect();
-            project.cluster.sync_as(|_| syncs.clone());
+            project.cluster.sync_as(|object| match self.file(first.origin(object.span).source) {
+                Some(file) if syncs.is_empty() => syncs_gathered(appliers, first, file),
+                _ => syncs.clone(),
+            });
         }
         let carriers: Vec<Carrier<'_>> = alike.iter().map(|world| Carrier::new(self, world)).collect();
         project.cluster.hear_comments(|place| carriers.iter().any(|carrier| carrier.forbids_more(place)));

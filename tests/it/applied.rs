@@ -32,6 +32,14 @@ pub(crate) fn application(name: &str, path: &str) -> String {
     )
 }
 
+/// An order to Flux for a folder.
+pub(crate) fn flux(path: &str, changes: &str) -> String {
+    format!(
+        "apiVersion: kustomize.toolkit.fluxcd.io/v1\nkind: Kustomization\nmetadata: {{name: apps}}\n\
+         spec: {{path: {path}, {changes}}}\n"
+    )
+}
+
 /// A Deployment, and a budget that keeps some of its pods.
 pub(crate) fn guarded(replicas: u32, least: &str) -> String {
     format!(
@@ -284,4 +292,35 @@ fn flux_may_be_told_to_pass_over_a_missing_component() {
         let (_, report, _) = run(&folder, &["--output-format=concise"]);
         assert_eq!(report.contains("error[kustomization-refused]"), is_refused, "{report}");
     }
+}
+
+#[test]
+fn variables_of_flux_are_unknown_in_hooks_and_components() {
+    let hook = "web:1, lifecycle: {preStop: {exec: {command: [sh, -c, 'sleep ${DELAY:=60}']}}}";
+    let web = guarded(2, "1").replace("web:1", hook);
+    let errors = |order: &str| {
+        let recipe = ("apps/web/kustomization.yaml", "resources: [web.yaml]\n");
+        let folder = project(&[("lameduck.yaml", ""), recipe, ("apps/web/web.yaml", &web), ("eu/apps.yaml", order)]);
+        run(&folder, &["--output-format=concise"]).1.matches(": error[").count()
+    };
+    assert_eq!(errors(&application("web", "apps/web")), 1);
+    assert_eq!(errors(&flux("./apps/web", "components: ['../${SIZE}'], postBuild: {substitute: {DELAY: '5'}}")), 0);
+}
+
+#[test]
+fn a_kustomization_that_gathers_applications_leaves_each_its_own_options() {
+    let scaler = "---\napiVersion: keda.sh/v1alpha1\nkind: ScaledObject\nmetadata: {name: web}\n\
+                  spec: {scaleTargetRef: {name: web}, minReplicaCount: 3, maxReplicaCount: 9}\n";
+    let on_server = "  syncPolicy: {syncOptions: [ServerSideApply=true]}\n";
+    let folder = project(&[
+        ("apps/kustomization.yaml", "resources: [api, web]\n"),
+        ("apps/api/kustomization.yaml", "resources: [it.yaml]\n"),
+        ("apps/api/it.yaml", &guarded(3, "1").replace("web", "api")),
+        ("apps/web/kustomization.yaml", "resources: [it.yaml]\n"),
+        ("apps/web/it.yaml", &(guarded(3, "1") + scaler)),
+        ("argocd/api.yaml", &(application("api", "apps/api") + on_server)),
+        ("argocd/web.yaml", &application("web", "apps/web")),
+    ]);
+    let (_, report, _) = run(&folder, &["--select=replicas-fight-autoscaler", "--output-format=json"]);
+    assert!(report.contains("edit-last-applied") && !report.contains("ignoreDifferences"), "{report}");
 }

@@ -1,16 +1,9 @@
 //! What Flux and Argo CD mend on the way, by patches that are in no build.
 
-use crate::applied::{application, guarded};
+use crate::applied::{application, flux, guarded};
 use crate::cli::{project, run};
 
 const RECIPE: (&str, &str) = ("apps/web/kustomization.yaml", "resources: [web.yaml]\n");
-
-fn flux(path: &str, changes: &str) -> String {
-    format!(
-        "apiVersion: kustomize.toolkit.fluxcd.io/v1\nkind: Kustomization\nmetadata: {{name: apps}}\n\
-         spec: {{path: {path}, {changes}}}\n"
-    )
-}
 
 fn scaled(replicas: u32) -> String {
     format!(

@@ -256,13 +256,19 @@ impl Cluster<'_> {
         self.has_placeholders(workload) && !self.containers(workload).any(may_have_it)
     }
 
+    /// Whether a hook has `${NAME:=10}`, as Flux's variables are written: the default may never reach the shell.
+    /// Source: kustomize-controller `docs/spec/v1/kustomizations.md`, "Post build variable substitution".
+    fn may_be_set_by_flux(&self, container: ContainerRef<'_>, name: &str) -> bool {
+        self.is_for_flux() && self.hook_words(container).iter().any(|word| word.contains(&format!("${{{name}:=")))
+    }
+
     fn evaluate(&self, container: ContainerRef<'_>) -> Option<Hook> {
         let action = container.pre_stop()?;
         let variables = LazyCell::new(|| self.variables(container));
         let files = LazyCell::new(|| self.mounted_files(container));
         let variable = |name: &str| match variables.get(name) {
             Some(value) => value.as_deref().map_or(Variable::Opaque, Variable::Literal),
-            None if container.container.env_from => Variable::Opaque,
+            None if container.container.env_from || self.may_be_set_by_flux(container, name) => Variable::Opaque,
             None => Variable::Unset,
         };
         let words: Vec<&str>;

@@ -256,7 +256,8 @@ impl<'s> Kustomize<'s> {
 
     /// Notes a path where nothing is, unless somebody writes another one in its place: `SHOP_MANIFESTS`.
     fn lacks(&self, state: &mut State<'s>, entry: &Node<'s>, level: &Level<'_>, role: NamedAs, what: &str) {
-        if entry.as_str().is_some_and(is_token) {
+        // Flux fills in the variables of an order, which may name components.
+        if entry.as_str().is_some_and(|path| is_token(path) || role == NamedAs::Component && path.contains("${")) {
             state.open(entry.place, "a path that is filled in");
             return;
         }

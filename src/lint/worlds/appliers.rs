@@ -290,6 +290,13 @@ pub(in crate::lint) fn syncs_built(appliers: &[Applier], world: &World) -> Vec<A
     appliers.iter().filter(applies).filter_map(|applier| applier.sync.clone()).collect()
 }
 
+/// The same for a file of a kustomization that only gathers the folders of applications below it.
+pub(in crate::lint) fn syncs_gathered(appliers: &[Applier], world: &World, file: &File) -> Vec<ArgoSync> {
+    let is_inner = |folder: &&str| world.folder.as_deref().is_some_and(|own| is_below(folder, own));
+    let inner = || up_from(folder_of(file.source.location())).take_while(is_inner);
+    appliers.iter().filter(|it| inner().any(|folder| it.builds(folder))).filter_map(|it| it.sync.clone()).collect()
+}
+
 /// Whether all of some orders keep the number of replicas of an object; `None` where there are none.
 fn keep<'s>(appliers: impl Iterator<Item = &'s Applier>, object: &Object) -> Option<bool> {
     let mut appliers = appliers.peekable();
