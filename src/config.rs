@@ -56,7 +56,7 @@ pub struct Config {
 
 impl Config {
     /// The same versions and thresholds, but every rule runs with its own severity, and nothing keeps it quiet.
-    fn with_all_rules(self) -> Self {
+    pub(crate) fn with_all_rules(self) -> Self {
         let Self { kubernetes, names_version, thresholds, include_tests, today, .. } = self;
         let select = vec!["all".to_owned()];
         Self { kubernetes, names_version, thresholds, include_tests, today, select, audit: true, ..Self::default() }

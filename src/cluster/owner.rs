@@ -9,7 +9,7 @@ use super::relations::priority::Priorities;
 use super::relations::quotas::Quotas;
 use super::{Cluster, Purpose, relations};
 use crate::join::Join;
-use crate::model::{ArgoSync, Object};
+use crate::model::{ArgoSync, Body, Object};
 
 /// What is known of a project's owner and his clusters.
 #[derive(Clone, Default)]
@@ -33,6 +33,8 @@ pub(super) struct Owner {
     pub(super) with_quota: Quotas,
     /// Whether Flux applies the project's manifests.
     pub(super) is_for_flux: bool,
+    /// Whether it fills in variables in some of them.
+    pub(super) has_flux_variables: bool,
     /// How Argo CD is told to apply the folders of the project.
     pub(super) syncs: Vec<ArgoSync>,
 }
@@ -54,6 +56,8 @@ impl Cluster<'_> {
         let tellers = Tellers::by(objects);
         let others = || tellers.others.iter().copied();
         self.owner.is_for_flux = others().any(|object| object.group() == "kustomize.toolkit.fluxcd.io");
+        self.owner.has_flux_variables =
+            others().any(|it| matches!(&it.body, Body::Delivery(order) if order.substitutes));
         self.owner.syncs =
             relations::server_side::syncs(others().filter(|it| self.purposes.of_file(it.span) < Purpose::Aside));
         self.owner.priorities = Priorities::of(others());

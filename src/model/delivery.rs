@@ -14,6 +14,8 @@ pub struct Delivery {
     pub changes: bool,
     /// Whether its patches may be about how pods stop, where they run, or how many do.
     pub(crate) patches_pods: bool,
+    /// Whether Flux fills in variables: `postBuild`.
+    pub(crate) substitutes: bool,
     /// The objects whose number of replicas stays as it is in the cluster, whatever is written.
     pub keeps: Vec<Kept>,
     /// What Argo CD is told about numbers of replicas, if it is to apply folders.

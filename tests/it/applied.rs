@@ -303,7 +303,7 @@ fn variables_of_flux_are_unknown_in_hooks_and_components() {
         let folder = project(&[("lameduck.yaml", ""), recipe, ("apps/web/web.yaml", &web), ("eu/apps.yaml", order)]);
         run(&folder, &["--output-format=concise"]).1.matches(": error[").count()
     };
-    assert_eq!(errors(&application("web", "apps/web")), 1);
+    assert_eq!(errors(&flux("./apps/web", "prune: true")), 1);
     assert_eq!(errors(&flux("./apps/web", "components: ['../${SIZE}'], postBuild: {substitute: {DELAY: '5'}}")), 0);
 }
 

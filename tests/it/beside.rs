@@ -519,7 +519,7 @@ fn no_budget_is_added_in_the_way_of_a_script() {
 fn nothing_is_fixed_in_a_file_that_a_script_writes_anew() {
     let web = deployment("          image: registry.tide.net/tide:1");
     for (path, command, is_fixed) in [
-        ("Makefile", "@curl -sLo k8s/web.yaml https://tide.net/web.yaml", false),
+        ("Makefile", "@curl -fsSLo k8s/web.yaml https://tide.net/web.yaml", false),
         ("k8s/Makefile", "helm template tide tide/tide >./web.yaml", false),
         ("Makefile", "envsubst < k8s/web.yaml > web.yaml", true),
         ("Makefile", "echo $$(envsubst < k8s/web.yaml) > k8s/web.yaml", true),

@@ -31,6 +31,8 @@ fn an_error_stays_unless_each_of_several_orders_mends_it() {
     let with = |us: &str| severity(&[RECIPE, ("eu/apps.yaml", &eu), ("us/apps.yaml", &flux("./apps/web", us))]);
     assert_eq!(with(&scaled(4)), "info");
     assert_eq!(with(&scaled(2)), "error");
+    assert_eq!(with(&scaled(4).replace('4', "\"${PODS}\"")), "error");
+    assert_eq!(with(&scaled(4).replace('4', "\"4\"")), "error");
     assert_eq!(with("prune: true"), "error");
     assert_eq!(with(&format!("namePrefix: us-, targetNamespace: us, {}", scaled(2))), "error");
     assert_eq!(with(&scaled(4).replace("/spec/", "/nothing/")), "error");
@@ -51,6 +53,7 @@ fn the_template_of_a_set_mends_what_it_leads_to() {
         ("git: {directories: [{path: apps/*}]}", "{{path}}", 3, "info"),
         ("git: {directories: [{path: apps/*}]}", "{{path}}", 2, "error"),
         ("clusters: {}", "apps/web", 3, "info"),
+        ("clusters: {template: {spec: {}}}", "apps/web", 3, "error"),
         ("clusters: {}", "apps/api", 3, "error"),
     ] {
         let set = format!(
@@ -64,9 +67,18 @@ fn the_template_of_a_set_mends_what_it_leads_to() {
 }
 
 #[test]
-fn only_argo_cd_reads_the_overrides_in_a_folder() {
-    let overrides = format!("kustomize: {{{}}}\n", scaled(3));
-    let by = |order: &str| severity(&[RECIPE, ("apps/web/.argocd-source.yaml", &overrides), ("eu/web.yaml", order)]);
-    assert_eq!(by(&application("web", "apps/web")), "info");
-    assert_eq!(by(&flux("./apps/web", "prune: true")), "error");
+fn an_error_stays_where_somebody_else_applies_the_files_as_they_are() {
+    let order = ("eu/apps.yaml", &*flux("./apps", &scaled(3)));
+    assert_eq!(severity(&[order, ("us/web.yaml", &application("web", "apps/web"))]), "error");
+    assert_eq!(severity(&[order, RECIPE, ("Makefile", "up:\n\tkubectl apply -k apps/web\n")]), "error");
+}
+
+#[test]
+fn an_overlay_may_take_the_patches_from_an_order() {
+    let order = ("base/apps.yaml", &*flux("./apps", &scaled(3)));
+    let base = ("base/kustomization.yaml", "resources: [apps.yaml]\n");
+    let with =
+        |more: &str| severity(&[order, base, ("us/kustomization.yaml", &format!("resources: [../base]\n{more}"))]);
+    assert_eq!(with("namespace: us"), "info");
+    assert_eq!(with("patches: [{target: {name: apps}, patch: '- {op: remove, path: /spec/patches}'}]"), "error");
 }

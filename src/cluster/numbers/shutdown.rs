@@ -259,7 +259,9 @@ impl Cluster<'_> {
     /// Whether a hook has `${NAME:=10}`, as Flux's variables are written: the default may never reach the shell.
     /// Source: kustomize-controller `docs/spec/v1/kustomizations.md`, "Post build variable substitution".
     fn may_be_set_by_flux(&self, container: ContainerRef<'_>, name: &str) -> bool {
-        self.is_for_flux() && self.hook_words(container).iter().any(|word| word.contains(&format!("${{{name}:=")))
+        // `$${NAME}` is left to the shell.
+        let has_it = |word: &&str| word.replace("$$", "").contains(&format!("${{{name}:"));
+        self.is_for_flux() && self.owner.has_flux_variables && self.hook_words(container).iter().any(has_it)
     }
 
     fn evaluate(&self, container: ContainerRef<'_>) -> Option<Hook> {

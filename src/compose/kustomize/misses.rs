@@ -127,11 +127,18 @@ pub(super) fn of_other_kind<'o, 's>(objects: &'o [Object<'s>], kind: &str, name:
     objects.iter().filter(makes_pods).find(|object| object.is_or_was(name))
 }
 
-/// The custom resource of a name, where a patch takes it for another kind of the same makers: `kyverno.io` has
-/// `policies.kyverno.io`.
-pub(super) fn of_same_makers<'o, 's>(objects: &'o [Object<'s>], version: &str, name: &str) -> Option<&'o Object<'s>> {
+/// The custom resource of a name, where a patch takes it for a like kind of the same makers: `ClusterPolicy` of `kyverno.io`
+/// for `ValidatingPolicy` of `policies.kyverno.io`.
+pub(super) fn of_same_makers<'o, 's>(
+    objects: &'o [Object<'s>],
+    version: &str,
+    kind: &str,
+    name: &str,
+) -> Option<&'o Object<'s>> {
     let domain = |version| group_of(version).rsplit('.').take(2);
-    let is_theirs = |object: &&'o Object<'s>| domain(object.api_version()).eq(domain(version));
+    let last_word = kind.get(kind.rfind(char::is_uppercase)?..)?;
+    let is_theirs =
+        |it: &&'o Object<'s>| it.kind().ends_with(last_word) && domain(it.api_version()).eq(domain(version));
     objects.iter().filter(is_theirs).find(|object| object.is_or_was(name)).filter(|_| is_custom(group_of(version)))
 }
 

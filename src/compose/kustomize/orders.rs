@@ -28,13 +28,7 @@ impl<'s> Order<'s> {
 
     /// The same, and the templates of each `ApplicationSet`, with their placeholders.
     pub(crate) fn with_those_of_sets(source: SourceId, text: &'s str) -> Vec<Self> {
-        let specs = |it: &Node<'s>| it.at(&["spec", "template", "spec"]).map_or_else(|| specs(it), of_application);
-        Self::read(Input { source, text }, specs)
-    }
-
-    /// What a `.argocd-source.yaml` says, if that is more than names and images.
-    pub(crate) fn of_overrides(source: SourceId, text: &'s str) -> Option<Self> {
-        Self::read(Input { source, text }, |it| Vec::from_iter(of_argo(it))).into_iter().find(Self::reshapes)
+        Self::read(Input { source, text }, |document| of_set(document).unwrap_or_else(|| specs(document)))
     }
 
     fn read(input: Input<'s>, specs: impl Fn(&Node<'s>) -> Vec<Node<'s>>) -> Vec<Self> {
@@ -42,9 +36,15 @@ impl<'s> Order<'s> {
         documents.iter().flat_map(specs).map(|spec| Self { input, spec }).collect()
     }
 
-    /// Whether it changes more than names and images.
-    pub(crate) fn reshapes(&self) -> bool {
-        ADDING.iter().any(|name| *name != "images" && !items(&self.spec, name).is_empty())
+    /// What it changes beyond names and images: its patches, components and numbers of replicas.
+    pub(crate) fn patches(&self) -> impl Iterator<Item = &Node<'s>> {
+        ADDING.iter().filter(|name| **name != "images").flat_map(|name| items(&self.spec, name))
+    }
+
+    /// Whether another one has the same.
+    pub(crate) fn patches_like(&self, other: &Self) -> bool {
+        self.patches().count() == other.patches().count()
+            && self.patches().zip(other.patches()).all(|(own, its)| own.is_same(its))
     }
 
     /// The file that it is in.
@@ -117,9 +117,19 @@ fn specs<'s>(document: &Node<'s>) -> Vec<Node<'s>> {
     }
 }
 
+/// What the template of a set says, unless a generator or `templatePatch` may say something else.
+fn of_set<'s>(document: &Node<'s>) -> Option<Vec<Node<'s>>> {
+    fn has_template(node: &Node<'_>) -> bool {
+        node.entries().iter().any(|it| &*it.key == "template" || has_template(&it.value))
+            || node.items().iter().any(has_template)
+    }
+    let spec = document.get("spec")?;
+    let is_final = spec.get("templatePatch").is_none() && !has_template(spec.get("generators")?);
+    spec.at(&["template", "spec"]).filter(|_| is_final).map(of_application)
+}
+
 fn of_application<'s>(spec: &Node<'s>) -> Vec<Node<'s>> {
-    let sources = spec.get("source").into_iter().chain(items(spec, "sources"));
-    sources.filter(|source| source.get("path").is_some()).filter_map(of_argo).collect()
+    spec.get("source").into_iter().chain(items(spec, "sources")).filter_map(of_argo).collect()
 }
 
 /// What a source of Argo CD's says below `kustomize`, as Flux would. Images are written in another way, and left out.
@@ -128,7 +138,7 @@ fn of_argo<'s>(source: &Node<'s>) -> Option<Node<'s>> {
     if !matches!(text(source, "targetRevision").unwrap_or(""), "" | "HEAD" | "main" | "master") {
         return None;
     }
-    let (mut spec, path) = (source.get("kustomize")?.clone(), source.entry("path").cloned());
+    let (mut spec, path) = (source.get("kustomize")?.clone(), source.entry("path")?.clone());
     spec.entries_mut()?;
     spec.remove("images");
     if let Some(namespace) = spec.remove("namespace") {
@@ -142,7 +152,7 @@ fn of_argo<'s>(source: &Node<'s>) -> Option<Node<'s>> {
             item.set(count.key, count.key_place, Node { value: Value::Plain(number), place: count.value.place });
         }
     }
-    [path, counts].into_iter().flatten().for_each(|entry| spec.set(entry.key, entry.key_place, entry.value));
+    [Some(path), counts].into_iter().flatten().for_each(|entry| spec.set(entry.key, entry.key_place, entry.value));
     Some(spec)
 }
 

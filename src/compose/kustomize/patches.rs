@@ -243,7 +243,7 @@ fn meant_by(objects: &[Object<'_>], patch: &Node<'_>, is_open: bool) -> Result<u
                         help(Problem { related, ..problem }, step)
                     }
                     (None, Some(near)) => help(problem, format!("did you mean `{near}`?")),
-                    (None, None) => without_object(problem, of_same_makers(objects, version, name)),
+                    (None, None) => without_object(problem, of_same_makers(objects, version, kind, name)),
                 },
             }))
         }

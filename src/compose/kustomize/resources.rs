@@ -257,7 +257,11 @@ impl<'s> Kustomize<'s> {
     /// Notes a path where nothing is, unless somebody writes another one in its place: `SHOP_MANIFESTS`.
     fn lacks(&self, state: &mut State<'s>, entry: &Node<'s>, level: &Level<'_>, role: NamedAs, what: &str) {
         // Flux fills in the variables of an order, which may name components.
-        if entry.as_str().is_some_and(|path| is_token(path) || role == NamedAs::Component && path.contains("${")) {
+        let is_of_order = || self.load(level.folder).is_ok_and(|own| own.input.source != entry.place.source);
+        if entry
+            .as_str()
+            .is_some_and(|path| is_token(path) || role == NamedAs::Component && path.contains("${") && is_of_order())
+        {
             state.open(entry.place, "a path that is filled in");
             return;
         }

@@ -57,18 +57,27 @@ pub(super) fn settle(diagnostics: &mut [Diagnostic], project: &Project<'_>, grou
 /// A finding by the objects of the files: an order may rename them, and move the line that decides.
 struct Claim {
     rule: &'static Rule,
+    is_error: bool,
     within: ObjectName,
     about: ObjectName,
 }
 
-/// The rules that have something to say in an object as it is written, and in none of the builds with patches.
+/// The rules that have something to say in an object as it is written, and in none of the builds with patches. A patch
+/// that brings an error of its own mends nothing.
 fn gone(delivered: &Delivered, project: &Project<'_>, config: &Config) -> BTreeSet<(&'static str, ObjectName)> {
+    let config = &config.clone().with_all_rules();
+    let written = claims(&delivered.written, project, config);
+    let known: BTreeSet<_> = written.iter().map(|it| (it.rule.id, it.about.clone())).collect();
     let mut left = BTreeSet::new();
-    for Claim { rule, about, .. } in delivered.patched.iter().flat_map(|world| claims(world, project, config)) {
+    for Claim { rule, is_error, about, .. } in delivered.patched.iter().flat_map(|world| claims(world, project, config))
+    {
+        if is_error && !known.contains(&(rule.id, about.clone())) {
+            return BTreeSet::new();
+        }
         left.extend(rule.replaces.iter().chain([&rule.id]).map(|id| (*id, about.clone())));
     }
     let (mut gone, mut staying) = (BTreeSet::new(), BTreeSet::new());
-    for Claim { rule, within, about } in claims(&delivered.written, project, config) {
+    for Claim { rule, within, about, .. } in written {
         let stays = [rule.id, ALL].iter().any(|id| left.contains(&(*id, about.clone())));
         if stays { &mut staying } else { &mut gone }.insert((rule.id, within));
     }
@@ -87,7 +96,8 @@ fn claims(world: &World, project: &Project<'_>, config: &Config) -> Vec<Claim> {
     let claim = |(rule, finding): Found| {
         let within = locate::object_at(&world.file, finding.span)?;
         let about = finding.subject.object().and_then(|id| cluster.object(id)).unwrap_or(within);
-        Some(Claim { rule, within: written(within), about: written(about) })
+        let is_error = finding.severity.unwrap_or(rule.severity) == Severity::Error;
+        Some(Claim { rule, is_error, within: written(within), about: written(about) })
     };
     found.into_iter().filter_map(claim).collect()
 }

@@ -88,12 +88,12 @@ fn written_by_jsonnet(repositories: &Repositories, source: &Source) -> Option<St
 /// `curl -o web.yaml` and `helm template > web.yaml` write over what is there. A command that reads the file, too, keeps a fix,
 /// and `kubectl get` or `kubectl create` is how somebody began it.
 fn written_anew(repositories: &Repositories, source: &Source) -> Option<String> {
-    const INTO: &[&str] = &[">", "-o", "-O", "-Lo", "-sLo", "--output"];
+    let leads_into =
+        |word: &str| matches!(word, ">" | "--output") || word.starts_with('-') && word.ends_with(['o', 'O']);
     let own = source.within_project();
     let name = own.rsplit('/').next()?;
     let script = repositories.script_where(source.location(), |command| {
-        if !command.line.contains(name) || ["kubectl get", "kubectl create"].iter().any(|it| command.line.contains(it))
-        {
+        if !command.line.contains(name) || [" get ", " create "].iter().any(|it| command.line.contains(it)) {
             return false;
         }
         let is_own = |path: &str| {
@@ -103,7 +103,7 @@ fn written_anew(repositories: &Repositories, source: &Source) -> Option<String> 
         let line = command.line.replace(">>", " appends ").replace('>', " > ");
         let pairs = line.split_whitespace().zip(line.split_whitespace().skip(1));
         let mut uses = pairs.filter(|(_, path)| is_own(path)).peekable();
-        uses.peek().is_some() && uses.all(|(before, _)| INTO.contains(&before))
+        uses.peek().is_some() && uses.all(|(before, _)| leads_into(before))
     })?;
     Some(format!("; in a patch, or where it comes from: `{script}` writes this file anew"))
 }

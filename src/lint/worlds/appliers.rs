@@ -165,11 +165,17 @@ impl Worlds {
         built.len().max(in_force().count()) >= SEVERAL && (is_told(folder) || chart.is_some_and(is_told))
     }
 
-    /// All who may apply a folder as a whole. A kustomization above it decides by itself what belongs to it.
+    /// All who may apply what is in a folder. A kustomization above it decides by itself what belongs to it.
     pub(super) fn appliers_of(&self, folder: &str) -> Vec<&Applier> {
-        let above: Vec<&str> = self.listed_by_flux(folder_of(folder)).collect();
-        let leads_here =
-            |it: &Applier| it.builds(folder) || it.may_apply(folder) || above.iter().any(|above| it.builds(above));
+        let is_plain = |folder: &&str| !self.recipes.contains_key(*folder);
+        let above: Vec<&str> = up_from(folder).skip(1).take_while(is_plain).collect();
+        let leads_here = |it: &Applier| match &it.target {
+            Target::Open(pattern) => pattern.may_mean(folder),
+            Target::Deep(own) if above.contains(&own.as_str()) => true,
+            Target::Folder(own) | Target::Deep(own) => {
+                own == folder || it.is_argo_cd() && is_below(own, folder) && is_plain(&folder)
+            }
+        };
         self.appliers.iter().filter(|it| it.aside.is_none() && leads_here(it)).collect()
     }
 

@@ -29,6 +29,7 @@ pub(super) fn flux(object: &Fields<'_, '_>) -> Delivery {
         }],
         changes,
         patches_pods: patches_pods(&spec),
+        substitutes: spec.get("postBuild").is_some(),
         ..Delivery::default()
     }
 }
