@@ -10,6 +10,7 @@ mod help;
 mod merge;
 mod several;
 mod shared;
+mod switches;
 mod templates;
 mod variants;
 mod versions;

@@ -235,3 +235,36 @@ fn a_minus_without_its_space_is_explained() {
     write("templates/web.yaml", &format!("{{{{- if true }}}}\n{WEB}{{{{-end }}}}\n"));
     advises(&chart, "syntax-error", "write a space behind `{{-`");
 }
+
+#[test]
+fn a_switch_is_only_offered_if_it_may_guard_these_pods() {
+    const INCLUDED: &str = "{{ include \"desk.pods\" . }}";
+    for (folder, label, is_on, is_offered) in [
+        ("", "app: web", false, true),
+        ("", "app: desk", false, false),
+        ("", INCLUDED, false, false),
+        ("", "app: web", true, false),
+        ("charts/cache/", "app: {{ .Chart.Name }}", false, false),
+    ] {
+        let Some((chart, write)) = begin_chart("") else { return };
+        let selector = |label: &str| format!("spec:\n  selector:\n    matchLabels:\n      {label}\n");
+        let desk = format!(
+            "apiVersion: apps/v1\nkind: Deployment\nmetadata: {{name: desk}}\n{}  template:\n    \
+             metadata: {{labels: {{app: desk}}}}\n    spec: {{containers: [{{name: desk, image: example/desk:1}}]}}\n",
+            selector(INCLUDED)
+        );
+        let budget = [
+            "{{ if .Values.guard }}{{ range .Values.zones }}\n",
+            "apiVersion: policy/v1\nkind: PodDisruptionBudget\nmetadata: {name: it}\n",
+            &selector(label),
+            "  maxUnavailable: 1\n{{ end }}{{ end }}\n",
+        ];
+        write("charts/cache/Chart.yaml", "apiVersion: v2\nname: cache\nversion: 1.0.0\n");
+        write("templates/_names.tpl", "{{ define \"desk.pods\" }}app: desk{{ end }}\n");
+        write("templates/web.yaml", WEB);
+        write("templates/desk.yaml", &desk);
+        write(&format!("{folder}templates/budget.yaml"), &budget.concat());
+        write(&format!("{folder}values.yaml"), &format!("guard: {is_on}\nzones: [{}]\n", if is_on { "" } else { "a" }));
+        advises(&chart, "missing-pdb", if is_offered { "the chart has one" } else { "PodDisruptionBudget" });
+    }
+}

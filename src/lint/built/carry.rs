@@ -51,10 +51,10 @@ impl<'w> Carrier<'w> {
         let related = |label: &Label| Label { span: self.world.origin(label.span), message: label.message.clone() };
         let label = |remark: &Remark| Label { span: remark.place, message: remark.message.clone() };
         let span = self.world.origin(place);
-        let offer = self.offer(rule.id, span);
+        let offer = self.offer(rule.id, place);
         // Whoever publishes a chart leaves the choice to those who install it.
         let switch = offer.as_ref().filter(|_| ASK_FOR_BUDGET.contains(&rule.id)).map(|offer| offer.message.clone());
-        let may_add = || switch.is_some() || ASK_FOR_BUDGET.contains(&rule.id) && self.has_template_of_budget();
+        let may_add = || ASK_FOR_BUDGET.contains(&rule.id) && self.has_template_of_budget();
         let is_choice = self.world.rendering.awaits_values && may_add();
         let is_out_of_reach = offer.is_none() && self.misses_in_packed(rule.id, span);
         let stays = offer.as_ref().filter(|_| rule.id == "service-selects-version");

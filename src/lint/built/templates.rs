@@ -99,7 +99,8 @@ impl Carrier<'_> {
     pub(super) fn has_template_of_budget(&self) -> bool {
         let mut texts = self.world.rendering.templates.iter().filter_map(|id| self.project.file(*id)?.whole_text());
         let is_printed = self.text().contains(BUDGET);
-        !is_printed && texts.any(|text| text.contains(BUDGET))
+        let has_switch = self.world.rendering.offers.iter().any(|offer| offer.adds == "PodDisruptionBudget");
+        has_switch || !is_printed && texts.any(|text| text.contains(BUDGET))
     }
 
     /// Whether a rule is about old pods that stop first, in a template that has a claim for some values: that may be why.
@@ -116,16 +117,20 @@ impl Carrier<'_> {
     }
 
     /// How to get what a rule misses, where a chart can add it: a field to the same container, or an object.
-    pub(super) fn offer(&self, rule: &str, place: Span) -> Option<Label> {
+    pub(super) fn offer(&self, rule: &str, built: Span) -> Option<Label> {
         let (_, missed) = MISSED.iter().find(|(id, _)| *id == rule)?;
+        let place = self.world.origin(built);
         let text = self.project.file(place.source).and_then(File::whole_text).unwrap_or("");
         let fits = |offer: &&Offer| {
             let is_object = offer.adds.starts_with(char::is_uppercase);
             let is_here = offer.template.source == place.source;
             missed.contains(&offer.adds.as_str())
                 && (offer.adds != SELECTOR || offer.template == place)
-                && (is_object
-                    || is_here && (!OF_CONTAINERS.contains(&&*offer.adds) || follows(text, place, offer.template)))
+                && if is_object {
+                    self.may_guard(offer.template, built)
+                } else {
+                    is_here && (!OF_CONTAINERS.contains(&&*offer.adds) || follows(text, place, offer.template))
+                }
         };
         // The templates of one part of a chart are called alike.
         let path = |place: Span| self.project.file(place.source).map_or("", |file| file.source.location()).bytes();
@@ -134,7 +139,9 @@ impl Carrier<'_> {
             (Reverse(common), offer.template.start.abs_diff(place.start))
         };
         let offer = self.world.rendering.offers.iter().filter(fits).min_by_key(distance)?;
-        Some(Label { span: offer.place, message: offer.message.clone() })
+        // Then another condition keeps it out.
+        let is_on = self.written(offer.place).is_some_and(|key| key.ends_with(": true") && !key.contains('\n'));
+        (!is_on).then(|| Label { span: offer.place, message: offer.message.clone() })
     }
 }
 
