@@ -70,6 +70,7 @@ fn the_template_of_a_set_mends_what_it_leads_to() {
 fn an_error_stays_where_somebody_else_applies_the_files_as_they_are() {
     let order = ("eu/apps.yaml", &*flux("./apps", &scaled(3)));
     assert_eq!(severity(&[order, ("us/web.yaml", &application("web", "apps/web"))]), "error");
+    assert_eq!(severity(&[order, ("us/all.yaml", &flux("null", "prune: true"))]), "error");
     assert_eq!(severity(&[order, RECIPE, ("Makefile", "up:\n\tkubectl apply -k apps/web\n")]), "error");
 }
 

@@ -29,8 +29,11 @@ impl Carrier<'_> {
             })
         };
         // A chart may guard what it depends on, and a library has definitions for any.
-        let (chart, name) = theirs.source.location().rsplit_once("templates/").unwrap_or_default();
-        (ours.source.location().starts_with(chart) || name.starts_with('_'))
+        let (chart, _) = theirs.source.location().rsplit_once("templates/").unwrap_or_default();
+        let is_of_library = [ours, theirs]
+            .iter()
+            .any(|file| file.source.path.rsplit('/').next().is_some_and(|name| name.starts_with('_')));
+        (ours.source.location().starts_with(chart) || is_of_library)
             && !selector(theirs, budget.start).any(|line| asks_for_others(line) || is_of_another(line))
     }
 }

@@ -54,7 +54,7 @@ impl<'p, 'f> Deliveries<'p, 'f> {
         let order = appliers.first().filter(|_| appliers.len() <= MOST)?.place;
         let orders: Vec<Order<'_>> = appliers.iter().map(|it| self.order_of(it, folder)).collect::<Option<_>>()?;
         let is_by_hand = self.project.repositories.as_ref().is_some_and(|(all, _)| all.is_applied(folder));
-        if is_by_hand || self.are_rewritten(&orders, folder) {
+        if is_by_hand || self.may_apply_all() || self.are_rewritten(&orders, folder) {
             return None;
         }
 
@@ -75,6 +75,12 @@ impl<'p, 'f> Deliveries<'p, 'f> {
         let is_known = |world: &World| placeholders(world) <= placeholders(&written);
         let patched = orders.iter().map(|order| build(Some(order)).filter(is_known)).collect::<Option<_>>()?;
         Some(Delivered { written, patched, order })
+    }
+
+    /// Whether an order has no path, so that Flux begins at the top of a repository.
+    fn may_apply_all(&self) -> bool {
+        let objects = self.worlds.orders.iter().filter_map(|id| self.project.file(*id)).flat_map(|file| &file.objects);
+        objects.filter_map(delivery).flat_map(|it| &it.folders).any(|folder| folder.path.is_absent())
     }
 
     /// Whether an overlay makes another order for a folder than those that are written.
