@@ -44,7 +44,7 @@ use crate::model::{Object, Problem, ProblemKind};
 use crate::report::{Aside, Coverage, Diagnostic, Report};
 use crate::rule::Rule;
 use crate::rules::RULES;
-use crate::source::{Role, Source, SourceId, Sources};
+use crate::source::{Role, Source, SourceId, Sources, Span};
 use crate::suppress::Ignore;
 use ended::History;
 use reach::{Reach, Reported};
@@ -359,6 +359,11 @@ impl<'f> Project<'f> {
 
     pub(super) fn file(&self, id: SourceId) -> Option<&'f File> {
         self.files.get(id.0 as usize).copied().flatten()
+    }
+
+    /// The object that is written around a place of the files.
+    pub(super) fn object_at(&self, place: Span) -> Option<&'f Object> {
+        locate::object_at(self.file(place.source)?, place)
     }
 
     /// From what rules said about something built to what the user gets.

@@ -279,10 +279,7 @@ fn a_label_that_a_kustomization_overwrites_is_mended_there() {
 #[test]
 fn flux_may_be_told_to_pass_over_a_missing_component() {
     for (may_miss, is_refused) in [(true, false), (false, true)] {
-        let order = format!(
-            "apiVersion: kustomize.toolkit.fluxcd.io/v1\nkind: Kustomization\nmetadata: {{name: apps}}\n\
-             spec: {{path: ./apps/web, components: [../backup], ignoreMissingComponents: {may_miss}}}\n"
-        );
+        let order = flux("./apps/web", &format!("components: [../backup], ignoreMissingComponents: {may_miss}"));
         let folder = project(&[
             ("lameduck.yaml", ""),
             ("apps/web/web.yaml", &guarded(2, "1")),

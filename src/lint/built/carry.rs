@@ -94,7 +94,7 @@ impl<'w> Carrier<'w> {
             if self.world.rendering.templates.contains(&origin.source) {
                 return None;
             }
-            self.project.file(origin.source).and_then(|file| locate::object_at(file, origin)).map(locate::name)
+            self.project.object_at(origin).map(locate::name)
         });
         let covers = |ignore: &&Ignore| ignore.silences_at(rule, place);
         let annotations = self.world.file.ignores.iter().filter(covers).map(|ignore| self.world.origin(ignore.place));
@@ -204,7 +204,7 @@ impl<'w> Carrier<'w> {
     /// their prefix.
     fn as_written(&self, new: &repair::Value, beside: Span) -> repair::Value {
         let origin = self.world.origin(beside);
-        let written = self.project.file(origin.source).and_then(|file| locate::object_at(file, origin));
+        let written = self.project.object_at(origin);
         let mut new = new.clone();
         if let Some((built, written)) = locate::object_at(&self.world.file, beside).zip(written)
             && let Some(repair::Value::Str(name)) = new.get_mut("metadata").and_then(|it| it.get_mut("name"))

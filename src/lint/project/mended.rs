@@ -21,7 +21,7 @@ use crate::source::Span;
 /// Makes infos of them, without a fix.
 pub(super) fn settle(diagnostics: &mut [Diagnostic], project: &Project<'_>, groups: &[Group]) {
     let Some(worlds) = project.worlds.filter(|worlds| !worlds.appliers.is_empty()) else { return };
-    let mut deliveries = Deliveries::new(project, worlds);
+    let Some(mut deliveries) = Deliveries::new(project, worlds) else { return };
     let roots: BTreeMap<&str, &str> =
         worlds.built().filter_map(|world| Some((world.rendering.name.as_str(), world.folder.as_deref()?))).collect();
     let folders_of = |diagnostic: &Diagnostic| -> Option<Vec<&str>> {
@@ -88,10 +88,7 @@ fn claims(world: &World, project: &Project<'_>, config: &Config) -> Vec<Claim> {
     let mut cluster = Project::new([&world.file], &in_turn).cluster;
     cluster.share_owner(&project.cluster);
     cluster.configure(config);
-    let written = |built: &Object| {
-        let origin = world.origin(built.span);
-        locate::name(project.file(origin.source).and_then(|file| locate::object_at(file, origin)).unwrap_or(built))
-    };
+    let written = |built: &Object| locate::name(project.object_at(world.origin(built.span)).unwrap_or(built));
     let found = run(&cluster, config, |rule| !RUNS_LAST.contains(&rule.id), &|_| None, &in_turn, &|_| {});
     let claim = |(rule, finding): Found| {
         let within = locate::object_at(&world.file, finding.span)?;

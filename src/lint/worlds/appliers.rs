@@ -196,7 +196,7 @@ impl Worlds {
     pub(in crate::lint) fn is_retired(&self, folder: &str) -> bool {
         let in_force = || self.appliers.iter().filter(|it| it.aside.is_none());
         let is_reached = |folder: &str| in_force().any(|it| it.may_lead_to(folder));
-        let mut own = self.appliers.iter().filter(|it| it.sync.is_some() && it.applies(folder));
+        let mut own = self.appliers.iter().filter(|it| it.is_argo_cd() && it.applies(folder));
         own.any(|it| it.aside.as_deref().is_some_and(|aside| !is_reached(aside)))
             && in_force().next().is_some()
             && !is_reached(folder)
@@ -208,7 +208,7 @@ impl Worlds {
         let mut all = self.appliers.iter().filter(|it| it.builds(folder) || it.may_apply(folder)).peekable();
         all.peek().is_some()
             && !self.is_written_for_flux(folder)
-            && all.all(|it| it.sync.is_some() && matches!(it.target, Target::Deep(_)))
+            && all.all(|it| it.is_argo_cd() && matches!(it.target, Target::Deep(_)))
     }
 
     /// Whether Argo CD is told to apply other things in place of a plain file that no order may lead to: a chart with one
@@ -235,7 +235,7 @@ impl Worlds {
         let around = up_from(folder).take_while(|above| *above != top(file)).last().unwrap_or(folder);
         let is_around =
             |it: &&Applier| matches!(&it.target, Target::Folder(own) | Target::Deep(own) if is_below(own, around));
-        let of_argo_cd = || self.appliers.iter().filter(|it| it.sync.is_some());
+        let of_argo_cd = || self.appliers.iter().filter(|it| it.is_argo_cd());
         of_argo_cd().filter(is_around).nth(MANY - 1).is_some()
             || charts.any(|chart| of_argo_cd().any(|it| chart.rendering.orders.contains(&it.place.source)))
     }
@@ -251,9 +251,7 @@ impl Worlds {
         }
         for world in self.built() {
             let Some(folder) = world.folder.as_deref() else { continue };
-            let is_in_it =
-                |all: &Vec<&Applier>| matches!(all[..], [only] if world.rendering.orders.contains(&only.place.source));
-            if by_folder.get(folder).is_some_and(is_in_it) {
+            if by_folder.get(folder).is_some_and(|all| is_built_for(all, world)) {
                 by_folder.remove(folder);
             }
         }
@@ -261,6 +259,11 @@ impl Worlds {
         let (built, plain): (Vec<&str>, Vec<&str>) = unseen.partition(|folder| self.recipes.contains_key(*folder));
         Patched { parts: roots::parts_of_all(&self.recipes, built), plain }
     }
+}
+
+/// Whether a folder was built with the order of the only one who applies it.
+pub(super) fn is_built_for(appliers: &[&Applier], world: &World) -> bool {
+    matches!(appliers, [only] if world.rendering.orders.contains(&only.place.source))
 }
 
 /// Whether an object keeps its number of replicas, whoever applies the folder that it is written in.

@@ -3,8 +3,8 @@
 
 use foldhash::HashMap;
 
-use super::appliers::Applier;
-use super::orders::delivery;
+use super::appliers::{Applier, is_built_for};
+use super::orders::{delivery, folders};
 use super::paths::{Paths, folder_of};
 use super::world::{World, rendering};
 use super::{Worlds, is_below};
@@ -44,8 +44,11 @@ pub(in crate::lint) struct Deliveries<'p, 'f> {
 }
 
 impl<'p, 'f> Deliveries<'p, 'f> {
-    pub(in crate::lint) fn new(project: &'p Project<'f>, worlds: &'f Worlds) -> Self {
-        Self { project, worlds, paths: None, orders: HashMap::default(), built: None }
+    /// `None` where an order has no path: Flux then begins at the top, and may apply any folder as it is.
+    pub(in crate::lint) fn new(project: &'p Project<'f>, worlds: &'f Worlds) -> Option<Self> {
+        let mut named = worlds.orders.iter().filter_map(|id| project.file(*id)).flat_map(folders);
+        let have_paths = named.all(|folder| !folder.path.is_absent());
+        have_paths.then(|| Self { project, worlds, paths: None, orders: HashMap::default(), built: None })
     }
 
     /// `None` where somebody applies the folder as it is, or where it is not certain what one of the orders makes of it.
@@ -53,8 +56,12 @@ impl<'p, 'f> Deliveries<'p, 'f> {
         let appliers = self.worlds.appliers_of(folder);
         let order = appliers.first().filter(|_| appliers.len() <= MOST)?.place;
         let orders: Vec<Order<'_>> = appliers.iter().map(|it| self.order_of(it, folder)).collect::<Option<_>>()?;
+        // What is found there has come through the patches already.
+        if self.worlds.built().any(|it| it.folder.as_deref() == Some(folder) && is_built_for(&appliers, it)) {
+            return None;
+        }
         let is_by_hand = self.project.repositories.as_ref().is_some_and(|(all, _)| all.is_applied(folder));
-        if is_by_hand || self.may_apply_all() || self.are_rewritten(&orders, folder) {
+        if is_by_hand || self.are_rewritten(&orders, folder) {
             return None;
         }
 
@@ -75,12 +82,6 @@ impl<'p, 'f> Deliveries<'p, 'f> {
         let is_known = |world: &World| placeholders(world) <= placeholders(&written);
         let patched = orders.iter().map(|order| build(Some(order)).filter(is_known)).collect::<Option<_>>()?;
         Some(Delivered { written, patched, order })
-    }
-
-    /// Whether an order has no path, so that Flux begins at the top of a repository.
-    fn may_apply_all(&self) -> bool {
-        let objects = self.worlds.orders.iter().filter_map(|id| self.project.file(*id)).flat_map(|file| &file.objects);
-        objects.filter_map(delivery).flat_map(|it| &it.folders).any(|folder| folder.path.is_absent())
     }
 
     /// Whether an overlay makes another order for a folder than those that are written.

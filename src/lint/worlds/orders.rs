@@ -83,7 +83,8 @@ fn repository_at(address: &str) -> String {
     last.join("/")
 }
 
-fn folders(file: &File) -> impl Iterator<Item = &Folder> {
+/// The folders that the orders of a file name.
+pub(super) fn folders(file: &File) -> impl Iterator<Item = &Folder> {
     file.objects.iter().filter_map(delivery).flat_map(|delivery| &delivery.folders)
 }
 
