@@ -75,6 +75,11 @@ impl Fixing<'_> {
             }
         }
         say(&outcome, "fixed");
+        if wakes_findings(&outcome) {
+            let texts = outcome.files.iter().map(|file| (file.source, file.after.clone())).collect();
+            outcome.report = self.lint_again(&texts);
+            unseen.settle(&mut outcome.report, least);
+        }
         match self.stdin() {
             None => Ok(Done::Left(Box::new(outcome.report))),
             Some(text) => {
@@ -145,6 +150,16 @@ pub(super) fn promise_no_more(report: &mut Report, charts: &Rendered<'_>) {
     if report.diagnostics.iter().any(|it| it.finding.fix.is_some() && is_of_chart(it)) {
         Unseen::new(charts).settle(report, Applicability::Unsafe);
     }
+}
+
+/// Whether fixes change a file with findings that were infos for its age. Once it is written, they are not.
+fn wakes_findings(outcome: &Outcome) -> bool {
+    let changed: BTreeSet<SourceId> = outcome.files.iter().map(|file| file.source).collect();
+    outcome
+        .report
+        .diagnostics
+        .iter()
+        .any(|it| it.unchanged_since.is_some() && changed.contains(&it.finding.span.source))
 }
 
 /// Says on standard error what could be fixed in files that nobody asked about.

@@ -88,6 +88,16 @@ fn it_is_an_error_for_whoever_works_there() {
     assert_eq!(severities(here, &[], false), errors);
 }
 
+#[test]
+fn a_run_that_fixes_ends_as_the_next_one_does() {
+    let folder = committed(None);
+    let here = folder.path();
+    fs::write(here.join("budget.yaml"), BUDGET.replace("replicas: 3", "replicas: \"3\"")).unwrap();
+    commit(here, 2000);
+    let code = |args: &[&str]| lameduck(here, args).output().unwrap().status.code();
+    assert_eq!([code(&[]), code(&["--fix"]), code(&[])], [Some(0), Some(1), Some(1)]);
+}
+
 /// Commits all that is in a folder, some days ago.
 fn commit(folder: &Path, days: u64) {
     let now = std::time::SystemTime::now().duration_since(std::time::UNIX_EPOCH).unwrap().as_secs();
