@@ -64,6 +64,7 @@
 - {name: uptime-kuma, source: "https://github.com/louislam/uptime-kuma/issues/6394"}
 - {name: vault, source: "https://developer.hashicorp.com/vault/docs/configuration/storage/filesystem"}
 - {name: vaultwarden, source: "https://github.com/guerzon/vaultwarden/issues/27"}
+- {name: vaultwarden/server, source: "https://github.com/guerzon/vaultwarden/issues/27"}
 - {name: verdaccio, source: "https://github.com/verdaccio/verdaccio/issues/103"}
 - {name: wg-easy, source: "https://github.com/wg-easy/wg-easy/issues/1476"}
 - {name: wiremock, source: "https://wiremock.org/docs/verifying/"}

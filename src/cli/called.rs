@@ -18,6 +18,7 @@ const PLACES: &[&str] = &[
     "",
     "scripts",
     "hack",
+    "bin",
     "docs",
     "doc",
     "ci",

@@ -33,7 +33,7 @@ impl Cluster<'_> {
 
     /// A preStop delay for a container that has no hook, and the grace period that it needs.
     pub fn add_delay(&self, container: ContainerRef<'_>, delay: i64) -> Option<Repair> {
-        if self.has_hook(container) || self.may_be_deposed(container) {
+        if self.has_hook(container) || self.may_be_deposed(container) || self.suffers_from_delay(container.workload) {
             return None;
         }
         let repair = Repair::safe(format!("add a preStop delay of {delay} s"))
@@ -47,6 +47,12 @@ impl Cluster<'_> {
         self.strategy_of(workload) == StrategyKind::Recreate || self.overlaps_on_files(workload)
     }
 
+    /// Whether that is known to do harm: the gap of each update gets longer, or two programs have one state for longer.
+    fn suffers_from_delay(&self, workload: WorkloadRef<'_>) -> bool {
+        self.strategy_of(workload) == StrategyKind::Recreate
+            || self.overlaps_on_files(workload) && self.sign_of_state(workload).is_some()
+    }
+
     /// A first delay, at least as long as another delay.
     pub fn add_delay_for(&self, container: ContainerRef<'_>, least: Duration) -> Option<Repair> {
         self.add_delay(container, self.thresholds.recommended_delay.max(whole_seconds(least)))
@@ -56,6 +62,9 @@ impl Cluster<'_> {
     pub fn lengthen_delay(&self, container: ContainerRef<'_>, delay: i64) -> Option<Repair> {
         if !self.has_hook(container) {
             return self.add_delay(container, delay);
+        }
+        if self.suffers_from_delay(container.workload) {
+            return None;
         }
         let repair = Repair::safe(format!("raise the preStop delay to {delay} s"))
             .risky_if(self.minds_a_slow_stop(container.workload));

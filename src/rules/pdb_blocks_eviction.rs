@@ -99,7 +99,8 @@ fn report(
     let repair = cluster.unblock(budget).map(|repair| repair.risky_if(!by_rounding(budget, amount, numbers)));
     // Pods that nobody here makes may be builds, or the primary of a database.
     let is_known = cluster.workloads_of_budget(budget).next().is_some();
-    let repair = repair.filter(|_| is_known && !cluster.guards_all_that_vote(budget));
+    let repair =
+        repair.filter(|_| is_known && !cluster.guards_all_that_vote(budget) && !cluster.guards_only_copy(budget));
     let mut finding = finding.repair(repair);
     let Some(numbers) = numbers.filter(|_| cluster.counts_pods(budget)) else { return finding };
     for matched in &numbers.matched {

@@ -50,9 +50,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         };
         let mut finding = finding.about(service.subject());
         finding.severity = severity;
-        // These pods may never get Ready without the line.
-        let has_members = || service.serves_peers() || cluster.workloads_of_service(service).any(|it| it.is_stateful());
-        if by == PublishedBy::Field && (severity == Some(Severity::Info) || has_members()) {
+        if by == PublishedBy::Field && (severity == Some(Severity::Info) || cluster.may_get_ready_through(service)) {
             finding.repair = None;
         }
         if let Some(route) = route {

@@ -521,6 +521,7 @@ fn nothing_is_fixed_in_a_file_that_a_script_writes_anew() {
     for (path, command, is_fixed) in [
         ("Makefile", "@curl -fsSLo k8s/web.yaml https://tide.net/web.yaml", false),
         ("k8s/Makefile", "helm template tide tide/tide >./web.yaml", false),
+        ("k8s/bin/Makefile", "wget -O web.yaml https://tide.net/web.yaml", false),
         ("Makefile", "envsubst < k8s/web.yaml > web.yaml", true),
         ("Makefile", "echo $$(envsubst < k8s/web.yaml) > k8s/web.yaml", true),
         ("Makefile", "envsubst < more.txt >> k8s/web.yaml", true),
@@ -772,19 +773,6 @@ fn a_cluster_may_be_as_old_as_its_manifests() {
         let files = [("k8s/web.yaml", web.as_str()), ("k8s/service.yaml", SERVICE), (file, scaler)];
         assert_eq!(first_finding("missing-prestop-delay", &files)["fix"]["applicability"], applicability);
         assert!(first_finding("kind-not-served", &files)["help"].as_str().unwrap().ends_with("`--kubernetes-version`"));
-    }
-}
-
-#[test]
-fn a_delay_is_no_safe_fix_where_two_pods_then_share_their_files_for_longer() {
-    let web = deployment(
-        "          image: registry.tide.net/tide:1\n          env: [{name: STORE, value: 'sqlite:///data/tide'}]",
-    );
-    let web = web.replace("replicas: 3", "replicas: 1");
-    let volume = "          volumeMounts: [{name: data, mountPath: /data}]\n      volumes: [{name: data, persistentVolumeClaim: {claimName: tide}}]\n";
-    for (web, applicability) in [(format!("{web}{volume}"), "unsafe"), (web, "safe")] {
-        let finding = first_finding("missing-prestop-delay", &[("web.yaml", &web), ("service.yaml", SERVICE)]);
-        assert_eq!(finding["fix"]["applicability"], applicability, "{finding}");
     }
 }
 

@@ -375,23 +375,6 @@ fn what_is_meant_or_of_others_is_not_fixed() {
     }
 }
 
-#[test]
-fn a_delay_is_no_safe_fix_where_each_update_waits_for_it() {
-    let applicability = |strategy: &str| {
-        let text = format!(
-            "apiVersion: v1\nkind: Service\nmetadata: {{name: web}}\nspec: {{selector: {{app: web}}, ports: [{{port: 80}}]}}\n---\n\
-             apiVersion: apps/v1\nkind: Deployment\nmetadata: {{name: web}}\nspec:\n  replicas: 3\n  strategy: {{type: {strategy}}}\n  \
-             selector: {{matchLabels: {{app: web}}}}\n  template:\n    metadata: {{labels: {{app: web}}}}\n    \
-             spec: {{containers: [{{name: web, image: 'shop.net/web:1'}}]}}\n"
-        );
-        let config = Config { select: vec!["missing-prestop-delay".to_owned()], ..Config::default() };
-        let report = lint(&[("web.yaml".to_owned(), text)], &config);
-        report.diagnostics[0].finding.fix.as_ref().map(|fix| fix.applicability)
-    };
-    assert_eq!(applicability("RollingUpdate"), Some(Applicability::Safe));
-    assert_eq!(applicability("Recreate"), Some(Applicability::Unsafe));
-}
-
 /// Three pods behind a Service, without a hook.
 const UNDELAYED: &str = "apiVersion: v1\nkind: Service\nmetadata: {name: web}\nspec: {selector: {app: web}, ports: [{port: 80}]}\n---\n\
     apiVersion: apps/v1\nkind: Deployment\nmetadata: {name: web}\nspec:\n  replicas: 3\n  \

@@ -158,12 +158,10 @@ impl Cluster<'_> {
             || self.takes_one_version(workload)
     }
 
-    /// Whether the only pod of a workload keeps its state on a volume, which the next one opens while it stops.
+    /// Whether the only pod of a workload writes to a volume, which the next one opens while it stops.
     pub(in crate::cluster) fn overlaps_on_files(&self, workload: WorkloadRef<'_>) -> bool {
-        let obstacles = LazyCell::new(|| self.obstacles(workload));
-        !self.asks_for_several(workload)
-            && obstacles.iter().any(|it| matches!(it.need, Need::State))
-            && obstacles.iter().any(|it| matches!(it.need, Need::Claim(_) | Need::Mode | Need::Volume))
+        let is_of_files = |it: &Obstacle<'_>| matches!(it.need, Need::Claim(_) | Need::Mode | Need::Volume);
+        !self.asks_for_several(workload) && self.obstacles(workload).iter().any(is_of_files)
     }
 
     /// All that speaks against two pods of a workload at once, what is certain first.

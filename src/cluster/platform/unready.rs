@@ -32,6 +32,27 @@ impl Cluster<'_> {
         workloads.peek().is_some() && workloads.all(|workload| self.containers(workload).any(known))
     }
 
+    /// Whether pods may get Ready through a Service of theirs: as members of a group, or because they name its address.
+    pub fn may_get_ready_through(&self, service: Of<'_, Service>) -> bool {
+        let is_its_address = |word: &str| {
+            word.strip_prefix(service.object.name()).is_some_and(|rest| match rest.strip_prefix(':') {
+                Some(port) => port.starts_with(|it: char| it.is_ascii_digit() || it == '$'),
+                None => rest.starts_with('.') && rest.contains(".svc"),
+            })
+        };
+        let names_it = |container| {
+            let texts = self.texts_of(container);
+            texts
+                .iter()
+                .flat_map(|(_, text)| text.split([' ', '\n', '"', '\'', '/', '=', ',', '@']))
+                .any(is_its_address)
+        };
+        service.serves_peers()
+            || self
+                .workloads_of_service(service)
+                .any(|it| it.is_stateful() || self.keeps_data(it) || self.containers(it).any(names_it))
+    }
+
     /// Whether a readiness probe of a workload asks for what only its leader has: a page, or the lock of a broker.
     pub fn has_only_leader_ready(&self, workload: WorkloadRef<'_>) -> bool {
         self.containers(workload).any(|container| {

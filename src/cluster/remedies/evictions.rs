@@ -87,6 +87,12 @@ impl Cluster<'_> {
         self.workloads_of_budget(budget).any(|it| self.quorum_of(it).is_some_and(|quorum| quorum.needs_all()))
     }
 
+    /// Whether all that a budget guards is one pod with data: all that needs them is out while it moves.
+    pub fn guards_only_copy(&self, budget: Of<'_, Budget>) -> bool {
+        let mut all = self.workloads_of_budget(budget);
+        all.next().is_some_and(|it| self.fewest_in_use(it) == Some(1) && self.keeps_data(it)) && all.next().is_none()
+    }
+
     /// What to do where a drain would wait for ever under any budget that keeps one of several pods of a workload.
     fn held_by_any_budget(&self, workload: WorkloadRef<'_>) -> Option<String> {
         self.replicas_of(workload).lowest.filter(|pods| *pods > 1)?;

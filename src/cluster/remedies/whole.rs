@@ -7,11 +7,14 @@ use crate::cluster::relations::loose::OF_RELEASE;
 use crate::cluster::{Cluster, Need, Of, StrategyKind, Twice, WorkloadRef};
 use crate::finding::{Severity, Subject};
 use crate::model::{
-    Amount, Autoscaler, Body, Field, Object, Problem, ProblemKind, REQUIRED, Rolling, Spanned, Strategy, Workload,
-    WorkloadKind,
+    Amount, Autoscaler, Body, Field, Mount, Object, PodTemplate, Problem, ProblemKind, REQUIRED, Rolling, Spanned,
+    Storage, Strategy, Workload, WorkloadKind,
 };
 use crate::repair::{Applicability, Change, Repair, Target, Value};
 use crate::source::Span;
+
+/// Words in the names and paths of volumes with files that somebody would miss.
+const OF_DATA: &[&str] = &["data", "db", "storage", "uploads"];
 
 impl Cluster<'_> {
     /// How bad it is that an update stops all pods of a workload before a new one is ready, however its manifest brings
@@ -145,6 +148,26 @@ impl Cluster<'_> {
                 || self.store_of(workload).is_some()
                     && self.rollouts_of(workload).any(|it| it.surge > 0)
                     && is_on_folder()
+        })
+    }
+
+    /// Whether a repair replaces the only pod of a workload, and with it an `emptyDir` that looks like its data.
+    pub(crate) fn may_wipe_files(&self, repair: &Repair) -> bool {
+        repair.changes.iter().filter_map(|change| self.updated_by(change)).any(|workload| {
+            let Some(PodTemplate { spec, .. }) = self.template_of(workload) else { return false };
+            let is_temporary = |mount: &Mount| {
+                spec.volumes
+                    .iter()
+                    .any(|it| it.storage == Storage::Temporary && it.name.known() == mount.volume.as_ref())
+            };
+            let is_for_data = |mount: &Mount| {
+                let called = [mount.volume.as_deref().unwrap_or(""), &mount.path];
+                called.iter().flat_map(|it| it.split(['-', '/'])).any(|word| OF_DATA.contains(&word))
+                    || mount.path.starts_with("/var/lib/") && self.sign_of_state(workload).is_some()
+            };
+            let mut mounts = spec.containers.iter().flat_map(|it| &it.mounts);
+            mounts.any(|it| !it.read_only && is_temporary(it) && is_for_data(it))
+                && self.replicas_of(workload).lowest == Some(1)
         })
     }
 

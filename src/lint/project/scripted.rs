@@ -98,7 +98,11 @@ fn written_anew(repositories: &Repositories, source: &Source) -> Option<String> 
         }
         let is_own = |path: &str| {
             let path = path.trim_matches(['"', '\'', ';', '<', ')']);
-            ["", folder_of(&command.file)].iter().any(|from| join(from, path).as_deref() == Some(own))
+            let beside = folder_of(&command.file);
+            let is_for_scripts = matches!(beside.rsplit('/').next(), Some("bin" | "hack" | "scripts"));
+            ["", beside, if is_for_scripts { folder_of(beside) } else { beside }]
+                .iter()
+                .any(|from| join(from, path).as_deref() == Some(own))
         };
         let line = command.line.replace(">>", " appends ").replace('>', " > ");
         let pairs = line.split_whitespace().zip(line.split_whitespace().skip(1));
