@@ -45,6 +45,9 @@ impl Cluster<'_> {
         // Of those that answer, the one that it is called after is meant.
         workloads.sort_by_key(|workload| !is_called_after(service, *workload));
         let &[first, _, ..] = workloads.as_slice() else { return None };
+        if workloads.iter().any(|workload| is_narrowed_by(service, *workload)) {
+            return None;
+        }
         self.client_ports(service).find_map(|port| {
             let target = port.target_port()?;
             let has = |workload: WorkloadRef<'c>| {
@@ -212,6 +215,14 @@ impl Cluster<'_> {
         let mut ports = ports.flat_map(|container| &container.container.ports).peekable();
         ports.peek().is_some() && ports.all(is_known)
     }
+}
+
+/// Whether a Rollout names a Service in its strategy: Argo Rollouts then adds the hash of its pods to the selector.
+/// Source: argo-rollouts `rollout/service.go`, `switchServiceSelector`.
+fn is_narrowed_by(service: Of<'_, Service>, workload: WorkloadRef<'_>) -> bool {
+    let of_canary = workload.strategy.canary.iter().flat_map(|it| [&it.stable_service, &it.canary_service]);
+    let of_switch = workload.strategy.blue_green.iter().flat_map(|it| [&it.active_service, &it.preview_service]);
+    of_canary.chain(of_switch).any(|name| name.known().is_some_and(|name| name == service.object.name()))
 }
 
 /// Whether a Service has the name of a workload, but for what says of which kind each is.
