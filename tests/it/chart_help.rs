@@ -268,3 +268,32 @@ fn a_switch_is_only_offered_if_it_may_guard_these_pods() {
         advises(&chart, "missing-pdb", if is_offered { "the chart has one" } else { "PodDisruptionBudget" });
     }
 }
+
+#[test]
+fn a_longer_grace_period_is_not_enough_where_another_time_grows_with_it() {
+    let Some((chart, write)) = begin_chart("") else { return };
+    let web = |lines: &str| {
+        web_with(lines)
+            .replace("      containers:", "      terminationGracePeriodSeconds: {{ .Values.grace }}\n      containers:")
+    };
+    write("values.yaml", "grace: 35\nstop: '{{ sub .Values.grace 5 }}'\n");
+    write("templates/web.yaml", &web("args: ['--wait={{ tpl .Values.stop . }}']"));
+    advises(&chart, "missing-prestop-delay", "first give `values.yaml:2` a number of its own");
+
+    write("values.yaml", "grace: 35\ngraceful: 35\n");
+    write("templates/web.yaml", &web("lifecycle: {preStop: {exec: {command: [sleep, '{{ .Values.grace }}']}}}"));
+    advises(&chart, "prestop-exceeds-grace-period", "first give `templates/web.yaml:15`");
+
+    write("templates/web.yaml", &web("args: ['--wait={{ .Values.graceful }}']"));
+    let report = report(chart.path(), &["--isolated", "--select", "missing-prestop-delay"]);
+    assert!(report["diagnostics"][0]["help"].as_str().unwrap().ends_with("45` to the pod"), "{report}");
+}
+
+#[test]
+fn a_list_of_members_may_follow_their_number() {
+    let Some((chart, write)) = begin_chart("") else { return };
+    let set = web_with("env: [{name: ZOO_SERVERS, value: '{{ range until 2 }}web-{{ . }}.web:2888 {{ end }}'}]");
+    let set = set.replace("Deployment", "StatefulSet").replace("example/web:1", "zookeeper:3.9");
+    write("templates/web.yaml", &set.replace("replicas: 3", "replicas: 2"));
+    advises(&chart, "quorum-even-replicas", "unless the template makes that from the number");
+}

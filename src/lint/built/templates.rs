@@ -3,7 +3,7 @@
 use std::cmp::Reverse;
 
 use super::carry::Carrier;
-use crate::cluster::NO_MINIMUM;
+use crate::cluster::{GRACE, NO_MINIMUM};
 use crate::compose::places::Piece;
 use crate::compose::{Offer, Remark, SELECTOR};
 use crate::finding::{Finding, Label};
@@ -41,6 +41,9 @@ impl Carrier<'_> {
                 "leave out `replicas` only where this autoscaler is printed, and at",
                 1,
             ),
+            "quorum-even-replicas" if template.contains("until ") && help.ends_with("list of members first") => {
+                format!("{help}, unless the template makes that from the number")
+            }
             // Files of values are merged.
             "update-strategy-rejected" if is_block() => {
                 help.replacen("remove the `rollingUpdate` block", "write `rollingUpdate: null` in the values", 1)
@@ -50,12 +53,37 @@ impl Carrier<'_> {
         if self.is_packed(origin) {
             return noted(&help, "the template is in a packed chart: by a key of its values, or by a post-renderer");
         }
+        if let Some((path, line)) = help.contains(GRACE).then(|| self.follower_of_grace(template, origin)).flatten() {
+            return noted(
+                &help,
+                &format!("first give `{path}:{line}` a number of its own: it grows with the grace period"),
+            );
+        }
         match undone_by_default(&help, template) {
             Some(key) => {
                 format!("{help}; that takes a change of the template, whose `default` for `{key}` replaces 0 and null")
             }
             None => help,
         }
+    }
+
+    /// The file and line where a chart makes another time of the value that is the grace period around a place of a template.
+    /// A longer grace period leaves no more room then.
+    fn follower_of_grace(&self, template: &str, place: Span) -> Option<(&str, usize)> {
+        let start = template.get(..place.start as usize)?.rfind("\n---").unwrap_or(0);
+        let document = template.get(start..)?.trim_start().split("\n---").next()?;
+        let field = format!("{GRACE}:");
+        let value = document.lines().filter(|line| line.trim_start().starts_with(&field)).flat_map(values_in).next()?;
+        let follows = |line: &str| {
+            let first = line.trim_start_matches([' ', '{', '-']);
+            !["#", "/*", "$", "if ", "else ", "with ", "fail ", "echo ", &field].iter().any(|it| first.starts_with(it))
+                && values_in(line).any(|it| it == value)
+        };
+        let (chart, _) = self.project.file(place.source)?.source.location().rsplit_once("templates/")?;
+        let is_own =
+            |file: &&File| file.source.location().strip_prefix(chart).is_some_and(|it| !it.starts_with("charts/"));
+        let mut files = self.world.rendering.templates.iter().filter_map(|id| self.project.file(*id)).filter(is_own);
+        files.find_map(|file| Some((file.source.path.as_str(), file.whole_text()?.lines().position(follows)? + 1)))
     }
 
     /// Help that sets the field at a place, with the key that the values have for it: `replicaCount: 2`.
@@ -143,6 +171,11 @@ impl Carrier<'_> {
         let is_on = self.written(offer.place).is_some_and(|key| key.ends_with(": true") && !key.contains('\n'));
         (!is_on).then(|| Label { span: offer.place, message: offer.message.clone() })
     }
+}
+
+/// The keys of values that a line of a template names.
+fn values_in(line: &str) -> impl Iterator<Item = &str> {
+    line.split(".Values.").skip(1).filter_map(|rest| rest.split([' ', ')', '}', '|']).next())
 }
 
 /// The field for which some help has a value that is empty to Helm, and a template another one in its place.
