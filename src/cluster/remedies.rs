@@ -99,6 +99,12 @@ impl Cluster<'_> {
         self.misspelled.get_or_init(all).iter().filter_map(|at| self.problems.get(*at).copied())
     }
 
+    /// Whether a workload has a field where the API does not know it.
+    pub fn has_stray_field(&self, workload: WorkloadRef<'_>, name: &str) -> bool {
+        let said = format!("has no field `{name}`");
+        self.misspelled_fields().any(|it| workload.object.span.contains(it.span) && it.message.contains(&said))
+    }
+
     /// Whether a field of a container has to be moved first: it may be the hook.
     fn has_misplaced_field(&self, container: ContainerRef<'_>) -> bool {
         self.misspelled_fields().any(|problem| problem.repair.is_none() && container.span.contains(problem.span))

@@ -1,4 +1,4 @@
-use crate::cluster::{Cluster, MissedTarget};
+use crate::cluster::{Cluster, Feature, MissedTarget};
 use crate::finding::Finding;
 use crate::repair::Repair;
 
@@ -22,10 +22,13 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
                     Some(version) => format!("`{version}` has no {kind}"),
                     None => format!("without `apiVersion`, its target is no {kind}"),
                 };
+                let is_refused = cluster.has(Feature::HpaTargetGroup)
+                    && target.api_version.known().is_none_or(|version| !version.contains('/'));
+                let refused = if is_refused { "; the API server refuses to create it" } else { "" };
                 let help = "write `apiVersion: apps/v1`";
                 Finding::at(
                     target.api_version.place().unwrap_or_else(|| target.block.place()),
-                    format!("{title} scales nothing: {why}"),
+                    format!("{title} scales nothing: {why}{refused}"),
                 )
                 .label("no such kind there")
                 .help(help)

@@ -146,6 +146,9 @@ fn finding(cluster: &Cluster, workload: WorkloadRef<'_>, rejection: &Rejection<'
             let finding = Finding::at(volume.span, message).label("no volume of the pod");
             match near {
                 Some(near) => finding.help(format!("did you mean `{near}`?")),
+                None if cluster.has_stray_field(workload, "volumes") => {
+                    finding.help("move `volumes` to where `containers` is: where it stands, it does not count")
+                }
                 None if workload.is_stateful() => {
                     finding.help(format!("add `{name}` to `volumes` or `volumeClaimTemplates`, or remove this item"))
                 }

@@ -41,6 +41,8 @@ pub enum Feature {
     PolicyV1,
     /// PodDisruptionBudget in `policy/v1beta1`
     PolicyV1Beta1,
+    /// The API server refuses a new HorizontalPodAutoscaler whose target lacks its API group
+    HpaTargetGroup,
 }
 
 /// What the table says about one feature.
@@ -143,6 +145,7 @@ pub const FEATURES: &[Availability] = &[
         partly: &[],
         source: "reference/using-api/deprecation-guide: no longer served as of 1.25",
     },
+    from(Feature::HpaTargetGroup, 34, "pkg/apis/autoscaling/validation/validation.go: ValidateAPIVersion, since 1.34.0"),
 ];
 
 #[cfg(test)]
@@ -168,6 +171,7 @@ mod tests {
         (Feature::UnhealthyPodEvictionPolicy, Some(27), None),
         (Feature::PolicyV1, Some(21), None),
         (Feature::PolicyV1Beta1, Some(5), Some(25)),
+        (Feature::HpaTargetGroup, Some(34), None),
     ];
 
     fn cluster(minor: u32) -> Cluster<'static> {

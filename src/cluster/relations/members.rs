@@ -70,8 +70,11 @@ impl Cluster<'_> {
     /// The Service by which the pods of a StatefulSet find one another, where it only names those that are Ready.
     pub fn hides_unready_peers<'c>(&'c self, workload: WorkloadRef<'c>) -> Option<Of<'c, Service>> {
         let name = workload.service_name.known().filter(|_| self.replicas_of(workload).lowest > Some(1))?;
-        let mut services = self.services_of(workload);
-        services.find(|it| it.object.name() == name && it.names_only_ready())
+        let service = self.services_of(workload).find(|it| it.object.name() == name)?;
+        let first = format!("{}-0.{name}", workload.object.name());
+        let names_member = |container| self.texts_of(container).iter().any(|(_, text)| text.contains(&first));
+        let is_for_members = service.is_headless() || self.containers(workload).any(names_member);
+        (is_for_members && service.publishes_not_ready().is_none()).then_some(service)
     }
 
     /// Whether nothing can make the StatefulSet of a name for a Service: no manifest, no template, no operator.

@@ -80,7 +80,8 @@ fn source<'s>(objects: &mut [Object<'s>], replacement: &Node<'s>) -> Result<Node
     let value = find(&object.root, &parts(path)).filter(|value| !value.is_null()).ok_or_else(|| {
         let place = field(source, "fieldPath").map_or(source.place, |path| path.place);
         let problem = refused(place, format!("{} has no field `{path}`", object.title()));
-        Problem { related: Some((object.place(), "it is this one".to_owned())), ..problem }
+        let problem = Problem { related: Some((object.place(), "it is this one".to_owned())), ..problem };
+        help(problem, "correct the path; a key with dots in it needs brackets, as in `data.[db.host]`")
     })?;
     let Some(options) = field(source, "options") else { return Ok(value.clone()) };
     let Some(delimiter) = text(options, "delimiter") else { return Ok(value.clone()) };
