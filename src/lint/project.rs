@@ -4,6 +4,7 @@ mod added;
 mod copies;
 pub(super) mod ended;
 mod filled;
+mod finish;
 mod forgotten;
 mod frozen;
 mod generated;
@@ -17,6 +18,7 @@ mod outdated;
 mod printed;
 pub(super) mod reach;
 mod restarted;
+mod run;
 mod scripted;
 pub(super) mod silence;
 mod unbuilt;
@@ -29,7 +31,7 @@ use self::weigh::BLOCKS_DRAINS;
 use super::built::Instance;
 use super::built::evidence::Evidence;
 use super::coverage::coverage;
-use super::file::{duplicates, origin};
+use super::file::duplicates;
 use super::worlds::appliers::{Applier, keep_written, syncs_written};
 use super::worlds::around::Surroundings;
 use super::worlds::paths::folder_of;
@@ -38,8 +40,8 @@ use super::worlds::{Fate, Worlds, dropped};
 use super::{File, locate};
 use crate::cluster::{Beside, Cluster, OwnImages, Purpose, Purposes, Repositories, is_patch, perhaps_own};
 use crate::config::{Config, Settings};
-use crate::finding::{Finding, Label};
-use crate::join::{Join, both, by_parts, in_turn};
+use crate::finding::Finding;
+use crate::join::{Join, both, in_turn};
 use crate::model::{Object, Problem, ProblemKind};
 use crate::report::{Aside, Coverage, Diagnostic, Report};
 use crate::rule::Rule;
@@ -48,7 +50,7 @@ use crate::source::{Role, Source, SourceId, Sources, Span};
 use crate::suppress::Ignore;
 use ended::History;
 use reach::{Reach, Reported};
-use weigh::Elsewhere;
+pub(super) use run::run;
 
 /// Checks files that were read as `SourceId(0)`, `SourceId(1)`, ... in the order of their paths.
 pub fn check(mut files: Vec<File>, settings: &Settings) -> Report {
@@ -365,57 +367,6 @@ impl<'f> Project<'f> {
     pub(super) fn object_at(&self, place: Span) -> Option<&'f Object> {
         locate::object_at(self.file(place.source)?, place)
     }
-
-    /// From what rules said about something built to what the user gets.
-    fn finish_built(&self, found: Vec<Instance>) -> Vec<Diagnostic> {
-        let places = found.iter().map(|instance| instance.found.1.span);
-        let located = locate::locate(places, |id| self.file(id), self.fields);
-        let diagnose = |(instance, (_, path, within)): (Instance, locate::Located)| {
-            let Instance { found: (rule, finding), object, container, built, .. } = instance;
-            let built = Some(Box::new(built));
-            Diagnostic { object, container, within, path, built, ..Diagnostic::new(rule, *finding) }
-        };
-        found.into_iter().zip(located).map(diagnose).collect()
-    }
-
-    /// From what rules said to what the user gets.
-    pub(super) fn finish(&self, mut findings: Vec<Found>) -> Vec<Diagnostic> {
-        findings.sort_by(|(rule, a), (other, b)| (a.span, rule.id, &a.message).cmp(&(b.span, other.id, &b.message)));
-        findings.dedup_by(|(rule, a), (other, b)| rule.id == other.id && a.span == b.span && a.message == b.message);
-        let locate = |findings: Vec<Found>| -> Vec<Diagnostic> {
-            let places = findings.iter().map(|(_, finding)| finding.span);
-            let located = locate::locate(places, |id| self.file(id), self.fields);
-            let diagnose = |((rule, mut finding), (object, path, within)): (Found, locate::Located)| {
-                if let Some(anchored) = self.file(finding.span.source).and_then(|file| file.anchored(finding.span)) {
-                    let message = "the alias stands for this value".to_owned();
-                    finding.related.push(Label { span: anchored, message });
-                }
-                let live = self.cluster.live_object_at(finding.span);
-                let mut beside = Vec::new();
-                if let Some(live) = live {
-                    live::settle(live, rule, &mut finding);
-                    let places = finding.related.iter().map(|label| self.cluster.live_object_at(label.span));
-                    beside = places.map(|object| object.map(locate::name)).collect();
-                }
-                let container = self.cluster.container_name(finding.subject);
-                let origin = self.file(finding.span.source).and_then(|file| origin::at(&file.origins, finding.span));
-                Diagnostic {
-                    object: live.map(locate::name).or(object),
-                    container,
-                    within,
-                    path,
-                    origin: origin.cloned(),
-                    has_namesake: live.is_some(),
-                    is_live: live.is_some(),
-                    beside,
-                    ..Diagnostic::new(rule, *finding)
-                }
-            };
-            findings.into_iter().zip(located).map(diagnose).collect()
-        };
-        let part = findings.len() / 2 + 1;
-        by_parts(self.join, findings, part, &locate)
-    }
 }
 
 /// What could not be understood in a file. What is built from it is read again, but for what is lost on the way.
@@ -476,43 +427,4 @@ pub(super) fn problems_report(sources: Vec<Source>, problems: Vec<Problem>) -> R
 /// Takes the sources out of files.
 fn sources_of(files: &mut [File]) -> Vec<Source> {
     files.iter_mut().map(|file| std::mem::take(&mut file.source)).collect()
-}
-
-/// Runs those of the selected rules that are wanted.
-pub(super) fn run(
-    cluster: &Cluster,
-    config: &Config,
-    wanted: impl Fn(&Rule) -> bool,
-    elsewhere: Elsewhere<'_>,
-    join: Join<'_>,
-    listener: Listener<'_>,
-) -> Vec<Found> {
-    let rules: Vec<&'static Rule> = RULES.iter().filter(|rule| wanted(rule) && config.selects(rule)).collect();
-    let find = |rules: Vec<&'static Rule>| {
-        let mut findings = Vec::new();
-        let mut found = Vec::new();
-        for rule in rules {
-            (rule.check)(cluster, &mut found);
-            findings.extend(found.drain(..).map(|mut finding| {
-                if finding
-                    .repair
-                    .as_ref()
-                    .is_some_and(|it| !cluster.bears(it) || added::is_unasked(cluster, config, rule, &finding))
-                {
-                    finding.repair = None;
-                }
-                weigh::weigh(cluster, rule, &mut finding, elsewhere);
-                (rule, Box::new(finding))
-            }));
-            listener(Step::Done);
-        }
-        findings
-    };
-    // Rules differ much in how long they take.
-    let mut findings = by_parts(join, rules, 4, &find);
-    silence::replaced(&mut findings);
-    if !config.names_version {
-        outdated::settle(cluster, &mut findings);
-    }
-    findings
 }

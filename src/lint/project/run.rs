@@ -1,0 +1,48 @@
+//! Running the rules over one index, and weighing what they find.
+
+use super::weigh::{self, Elsewhere};
+use super::{Found, Listener, Step, added, outdated, silence};
+use crate::cluster::Cluster;
+use crate::config::Config;
+use crate::join::{Join, by_parts};
+use crate::rule::Rule;
+use crate::rules::RULES;
+
+/// Runs those of the selected rules that are wanted.
+pub(in crate::lint) fn run(
+    cluster: &Cluster,
+    config: &Config,
+    wanted: impl Fn(&Rule) -> bool,
+    elsewhere: Elsewhere<'_>,
+    join: Join<'_>,
+    listener: Listener<'_>,
+) -> Vec<Found> {
+    let rules: Vec<&'static Rule> = RULES.iter().filter(|rule| wanted(rule) && config.selects(rule)).collect();
+    let find = |rules: Vec<&'static Rule>| {
+        let mut findings = Vec::new();
+        let mut found = Vec::new();
+        for rule in rules {
+            (rule.check)(cluster, &mut found);
+            findings.extend(found.drain(..).map(|mut finding| {
+                if finding
+                    .repair
+                    .as_ref()
+                    .is_some_and(|it| !cluster.bears(it) || added::is_unasked(cluster, config, rule, &finding))
+                {
+                    finding.repair = None;
+                }
+                weigh::weigh(cluster, rule, &mut finding, elsewhere);
+                (rule, Box::new(finding))
+            }));
+            listener(Step::Done);
+        }
+        findings
+    };
+    // Rules differ much in how long they take.
+    let mut findings = by_parts(join, rules, 4, &find);
+    silence::replaced(&mut findings);
+    if !config.names_version {
+        outdated::settle(cluster, &mut findings);
+    }
+    findings
+}
