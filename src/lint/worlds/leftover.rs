@@ -18,6 +18,9 @@ use crate::lint::File;
 /// How many folders beside one have to be applied before it is left over rather than new.
 const SEVERAL: usize = 3;
 
+/// From so many on, they need not be most.
+const MANY: usize = 30;
+
 /// What is kept from earlier times.
 const LEGACY: &str = "legacy";
 
@@ -53,7 +56,12 @@ impl Share {
 
     /// Whether somebody who applies these has left out the others.
     fn tells(self) -> bool {
-        self.applied >= SEVERAL && self.applied * 2 > self.all
+        self.applied >= SEVERAL && self.applied * 2 > self.all || self.are_many()
+    }
+
+    /// Whether so many are applied that the rest may be as large as years make it.
+    fn are_many(self) -> bool {
+        self.applied >= MANY && self.applied * 3 >= self.all
     }
 }
 
@@ -82,7 +90,7 @@ impl<'w> Told<'w> {
             all.count(is_applied);
             self.above(folder).for_each(|above| below.entry(above).or_default().count(is_applied));
         }
-        if all.applied * 2 < all.all {
+        if all.applied * 2 < all.all && !all.are_many() {
             return BTreeSet::new();
         }
         let share = |folder: &str| below.get(folder).copied().unwrap_or_default();
@@ -384,6 +392,16 @@ mod tests {
         assert_eq!(["clusters/eu", "clusters/eu/apps", "clusters/eu/trial"].map(is_off), [false, false, true]);
         let here = Call { file: "/up.sh".to_owned(), path: ".".to_owned(), is_there: true, is_plain: true };
         assert!(!found_by_flux.is_switched_off("clusters/eu/trial", &|_| vec![here.clone()]));
+    }
+
+    #[test]
+    fn beside_many_that_are_applied_even_more_may_be_left_over() {
+        for (applied, all, left) in [(30, 80, 50), (29, 80, 0), (30, 91, 0)] {
+            let names: Vec<String> = (0..all).map(|number| format!("apps/shop-{number}")).collect();
+            let folders: Vec<(&str, &[&str])> = names.iter().map(|name| (name.as_str(), &[][..])).collect();
+            let delivered: Vec<&str> = names.iter().take(applied).map(String::as_str).collect();
+            assert_eq!(left_over(&folders, &delivered).len(), left, "{applied} of {all}");
+        }
     }
 
     #[test]
