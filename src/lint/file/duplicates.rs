@@ -1,5 +1,6 @@
 //! Keys that are written twice.
 
+use std::cell::LazyCell;
 use std::collections::BTreeSet;
 use std::ops::Range;
 
@@ -38,13 +39,14 @@ pub(in crate::lint) fn problems(tree: &Tree<'_>, read_as: ReadAs) -> Vec<Problem
     let mut effort = EFFORT;
     let begins = second_object(text, duplicates).map(|duplicate| duplicate.key.as_str());
     let mut slips = BTreeSet::new();
+    let are_copies = LazyCell::new(|| has_only_copies(tree));
     let mut problem = |duplicate: &Duplicate| {
         if let Some(slip) = indented_too_far(text, duplicate) {
             return slips.insert(slip.span).then_some(slip);
         }
         if let Some(key) = begins.filter(|_| is_at_margin(text, duplicate)) {
             return (duplicate.key == key)
-                .then(|| copy(tree, duplicate).unwrap_or_else(|| missing_separator(duplicate, read_as)));
+                .then(|| if *are_copies { copy(duplicate) } else { missing_separator(duplicate, read_as) });
         }
         let values = tree.values_of(duplicate);
         if read_as == ReadAs::Patch {
@@ -67,14 +69,18 @@ pub(in crate::lint) fn problems(tree: &Tree<'_>, read_as: ReadAs) -> Vec<Problem
     duplicates.iter().filter(|duplicate| !is_blackened(&duplicate.key)).filter_map(&mut problem).collect()
 }
 
-/// What to say where the second object of a document is the first one again, so that nothing is lost.
-fn copy(tree: &Tree<'_>, begins: &Duplicate) -> Option<Problem> {
+/// Whether the further objects of a document are the first one again, so that nothing is lost.
+fn has_only_copies(tree: &Tree<'_>) -> bool {
     let mut effort = EFFORT;
     let mut values = tree.duplicates().iter().map(|duplicate| tree.values_of(duplicate));
-    values.all(|[first, last]| first.value() == Value::Null || has(last, first, true, &mut effort)).then(|| Problem {
+    values.all(|[first, last]| first.value() == Value::Null || has(last, first, true, &mut effort))
+}
+
+fn copy(begins: &Duplicate) -> Problem {
+    Problem {
         help: Some("remove the first of each field that is written twice: kustomize refuses both".to_owned()),
         ..repeated_key(begins, "as more of this object is")
-    })
+    }
 }
 
 /// Adds what is written twice in a document to its other problems. A key that is indented too far is no field where it is,
