@@ -3,6 +3,8 @@
 //!
 //! Nobody looks for that unless a finding depends on it.
 
+mod inputs;
+
 use std::cell::LazyCell;
 use std::fs::DirEntry;
 use std::path::{Path, PathBuf};
@@ -183,15 +185,23 @@ pub(super) fn player_of(
 /// The commands of the scripts and pipelines among these files that change objects or manifests.
 pub(super) fn commands_in(folder: &Path) -> Arc<[Command]> {
     let top = context_of(folder).unwrap_or_else(|| folder.to_owned());
-    let commands = files(folder).filter(|file| !is_document(file)).flat_map(|file| {
-        let text = read(&file).unwrap_or_default().replace("\\\n", " ");
+    let scripts = files(folder).filter(|file| !is_document(file));
+    let scripts: Vec<_> =
+        scripts.filter_map(|file| read(&file).map(|text| (file, text.replace("\\\n", " ")))).collect();
+    let commands = scripts.iter().flat_map(|(file, text)| {
         let lines = text.lines().filter(|line| !line.trim_start().starts_with('#'));
         let changes = |line: &&str| {
             line.split([' ', '\t', '(', '"', '\'', '`', '=', '@'])
                 .any(|word| EDITORS.contains(&word) || is_builder(word))
         };
-        let file = slashes(file.strip_prefix(&top).unwrap_or(&file)).into_owned();
-        lines.filter(changes).map(|line| Command { file: file.clone(), line: line.to_owned() }).collect::<Vec<_>>()
+        let file = slashes(file.strip_prefix(&top).unwrap_or(file)).into_owned();
+        let given =
+            LazyCell::new(|| scripts.iter().flat_map(|(_, text)| inputs::given_to(&file, text)).collect::<Vec<_>>());
+        let lines = lines.filter(changes).flat_map(|line| {
+            let calls = if line.contains("inputs.") { given.as_slice() } else { &[] };
+            calls.iter().map(|given| inputs::filled_in(line, given)).chain([line.to_owned()])
+        });
+        lines.map(|line| Command { file: file.clone(), line }).collect::<Vec<_>>()
     });
     commands.collect()
 }

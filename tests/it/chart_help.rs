@@ -170,6 +170,15 @@ fn a_chart_that_is_packed_with_one_version_keeps_its_selector() {
         write("release.sh", &format!("helm package web --version {version}\n"));
         assert_eq!(severities(&project, "selector-volatile-label"), [severity]);
     }
+    write("release.sh", "");
+    write(".github/workflows/pack.yml", "run: helm package ${{ matrix.chart }} --version ${{ inputs.number }}\n");
+    for (called, version, severity) in
+        [("pack", "1.0.$BUILD", "error"), ("tag", "1.0.0", "error"), ("pack", "1.0.0", "info")]
+    {
+        let job = format!("{{uses: ./.github/workflows/{called}.yml, with: {{number: {version}}}}}");
+        write(".github/workflows/ship.yml", &format!("jobs:\n  build: {job}\n"));
+        assert_eq!(severities(&project, "selector-volatile-label"), [severity], "{job}");
+    }
 }
 
 #[test]

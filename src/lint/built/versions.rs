@@ -40,9 +40,11 @@ impl Carrier<'_> {
         let packs = |line: &str| {
             let Some((_, rest)) = line.split_once("helm package ") else { return false };
             let version = rest.split([' ', '=']).skip_while(|word| *word != "--version").nth(1);
-            rest.split([' ', '/']).any(|word| Some(word) == chart)
+            let is_any =
+                rest.split(' ').next().and_then(|path| path.rsplit('/').next()).is_some_and(|it| it.contains('$'));
+            (is_any || rest.split([' ', '/']).any(|word| Some(word) == chart))
                 && !rest.contains("--app-version")
-                && version.is_some_and(|it| it.split('.').all(|number| number.parse::<u32>().is_ok()))
+                && version.is_some_and(|it| it.trim_matches('"').split('.').all(|number| number.parse::<u32>().is_ok()))
         };
         self.project.repositories.as_ref().is_some_and(|(all, _)| all.script_with(template, packs).is_some())
     }
