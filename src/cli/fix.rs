@@ -77,7 +77,8 @@ impl Fixing<'_> {
         say(&outcome, "fixed");
         if wakes_findings(&outcome) {
             let texts = outcome.files.iter().map(|file| (file.source, file.after.clone())).collect();
-            outcome.report = self.lint_again(&texts);
+            let before = std::mem::replace(&mut outcome.report, self.lint_again(&texts));
+            leave_out_again(&mut outcome.report, &before);
             unseen.settle(&mut outcome.report, least);
         }
         match self.stdin() {
@@ -160,6 +161,18 @@ fn wakes_findings(outcome: &Outcome) -> bool {
         .diagnostics
         .iter()
         .any(|it| it.unchanged_since.is_some() && changed.contains(&it.finding.span.source))
+}
+
+/// Takes those fixes out of a report that an earlier one about the same texts has left to be made by hand.
+fn leave_out_again(report: &mut Report, before: &Report) {
+    let key = |it: &Diagnostic| (it.rule.id, it.finding.span);
+    let left = before.diagnostics.iter().filter(|it| it.finding.fix.is_none());
+    let reasons: BTreeMap<_, _> = left.filter_map(|it| Some((key(it), it.finding.by_hand?))).collect();
+    for diagnostic in &mut report.diagnostics {
+        if let Some(why) = reasons.get(&key(diagnostic)) {
+            (diagnostic.finding.fix, diagnostic.finding.by_hand) = (None, Some(*why));
+        }
+    }
 }
 
 /// Says on standard error what could be fixed in files that nobody asked about.
