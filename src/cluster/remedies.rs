@@ -101,8 +101,9 @@ impl Cluster<'_> {
 
     /// Whether a workload has a field where the API does not know it.
     pub fn has_stray_field(&self, workload: WorkloadRef<'_>, name: &str) -> bool {
-        let said = format!("has no field `{name}`");
-        self.misspelled_fields().any(|it| workload.object.span.contains(it.span) && it.message.contains(&said))
+        let name = format!("`{name}`");
+        let names = |message: &str| message.split_once("has no field ").is_some_and(|(_, all)| all.contains(&name));
+        self.misspelled_fields().any(|it| workload.object.span.contains(it.span) && names(&it.message))
     }
 
     /// Whether a field of a container has to be moved first: it may be the hook.

@@ -30,6 +30,11 @@ impl Service {
     pub fn has_balancer(&self) -> bool {
         self.kind.known().is_some_and(|kind| kind == "LoadBalancer")
     }
+
+    /// Whether it is reached from outside, by a load balancer or at the nodes.
+    pub fn is_external(&self) -> bool {
+        self.has_balancer() || self.kind.known().is_some_and(|kind| kind == "NodePort")
+    }
 }
 
 /// A port of a Service.

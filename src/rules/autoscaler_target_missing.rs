@@ -1,5 +1,6 @@
 use crate::cluster::{Cluster, Feature, MissedTarget};
 use crate::finding::Finding;
+use crate::model::group_of;
 use crate::repair::Repair;
 
 pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
@@ -23,7 +24,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
                     None => format!("without `apiVersion`, its target is no {kind}"),
                 };
                 let is_refused = cluster.has(Feature::HpaTargetGroup)
-                    && target.api_version.known().is_none_or(|version| !version.contains('/'));
+                    && target.api_version.known().is_none_or(|version| group_of(version).is_empty());
                 let refused = if is_refused { "; the API server refuses to create it" } else { "" };
                 let help = "write `apiVersion: apps/v1`";
                 Finding::at(

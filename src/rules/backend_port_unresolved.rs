@@ -7,7 +7,6 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
     for lost in cluster.lost_ports() {
         let LostPort { route, service, port, meant, lacks, is_heard } = &lost;
         let (asked, title) = (asked(&port.value), service.title());
-        let is_public = service.kind.known().is_some_and(|kind| kind == "LoadBalancer" || kind == "NodePort");
         let finding = Finding::at(
             port.place(),
             format!("clients of {} get errors in place of {title}, which has no port {asked}", route.title()),
@@ -18,7 +17,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
                 format!("give {title} the port {asked}: its pods listen there, and on none that it leads to")
             }
             (Some(number), _) => format!("ask for port {number}, the one that {title} has for its pods"),
-            (None, Some(protocol)) if is_public => format!(
+            (None, Some(protocol)) if service.is_external() => format!(
                 "name a new ClusterIP Service with the port {asked} and `protocol: {protocol}`: {title} would open it to the outside"
             ),
             (None, Some(protocol)) => format!(

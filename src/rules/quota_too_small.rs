@@ -32,7 +32,7 @@ fn numbers(Lack { quota, name, hard, used, .. }: &Lack) -> String {
 }
 
 fn raise(lacks: &[Lack]) -> String {
-    let needed = |it: &Lack| format!("`{}: {}`", it.name, as_quantity(it.used.saturating_add(it.more)));
+    let needed = |it: &Lack| format!("`{}: {}`", it.name, as_quantity(it.written.saturating_add(it.more)));
     format!("raise the quota to at least {}", lacks.iter().map(needed).collect::<Vec<_>>().join(", "))
 }
 

@@ -74,7 +74,7 @@ impl Cluster<'_> {
     /// Where a Service says that some of its traffic stays on the node where it arrives, if it has such traffic.
     /// Source: kubernetes `pkg/proxy/topology.go`, `CategorizeEndpoints`.
     pub fn local_policy(&self, service: Of<'_, Service>, of: PolicyOf) -> Option<Span> {
-        let external = service.kind.known().is_some_and(|kind| kind == "LoadBalancer" || kind == "NodePort");
+        let external = service.is_external();
         let (policy, counts) = match of {
             PolicyOf::Internal => (&service.body.internal_traffic_policy, true),
             PolicyOf::External => (&service.body.external_traffic_policy, external),

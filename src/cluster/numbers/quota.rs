@@ -22,6 +22,8 @@ pub struct Lack {
     pub hard: Spanned<i64>,
     /// What all pods take between updates.
     pub used: i64,
+    /// What they take right after `replicas` is applied, which may be more than an autoscaler's minimum.
+    pub written: i64,
     /// What an update takes on top of that before an old pod goes: that of the workload, or the largest one.
     pub more: i64,
     /// The workload that takes most.
@@ -46,6 +48,8 @@ struct Taker<'c> {
     requests: BTreeMap<&'c str, i64>,
     limits: BTreeMap<&'c str, i64>,
     pods: i64,
+    /// As many, or what `replicas` says if that is more.
+    written: i64,
     /// How many more have to be there before an update stops one.
     ahead: i64,
 }
@@ -126,7 +130,8 @@ impl Cluster<'_> {
         let surge = waits.map_or(0, |numbers| numbers.surge);
         let ahead = if self.strategy_of(workload).keeps_old_pods() { surge } else { surge.min(1) };
         let spec = &self.template_of(workload)?.spec;
-        Some(Taker { workload, requests: pod_requests(spec), limits: pod_limits(spec), pods, ahead })
+        let written = pods.max(replicas.declared.unwrap_or(0));
+        Some(Taker { workload, requests: pod_requests(spec), limits: pod_limits(spec), pods, written, ahead })
     }
 }
 
@@ -148,6 +153,7 @@ fn count(quota: Of<'_, Quota>, takers: &[&Taker<'_>], lacks: &mut Lacks) {
         let taken = || shares.iter().map(|(it, share)| (it.workload, share.saturating_mul(it.pods)));
         let Some((largest, _)) = taken().max_by_key(|(_, amount)| *amount) else { continue };
         let used = taken().map(|(_, amount)| amount).fold(0, i64::saturating_add);
+        let written = shares.iter().map(|(it, share)| share.saturating_mul(it.written)).fold(0, i64::saturating_add);
         let in_file = taken().filter(|(it, _)| it.object.span.source == quota.object.span.source);
         let surely = in_file.map(|(_, amount)| amount).fold(0, i64::saturating_add);
         let needs = || shares.iter().map(|(it, share)| (it.workload.id, share.saturating_mul(it.ahead)));
@@ -155,7 +161,8 @@ fn count(quota: Of<'_, Quota>, takers: &[&Taker<'_>], lacks: &mut Lacks) {
         for (id, more) in needs().chain(of_quota).filter(|(_, more)| used.saturating_add(*more) > hard.value) {
             let is_certain = surely.saturating_add(more) > hard.value;
             let (quota, name, hard) = (quota.title(), name.clone(), hard.clone());
-            lacks.entry(id).or_default().push(Lack { quota, name, hard, used, more, largest: largest.id, is_certain });
+            let lack = Lack { quota, name, hard, used, written, more, largest: largest.id, is_certain };
+            lacks.entry(id).or_default().push(lack);
         }
     }
 }

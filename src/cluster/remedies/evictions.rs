@@ -89,8 +89,13 @@ impl Cluster<'_> {
 
     /// Whether all that a budget guards is one pod with data: all that needs them is out while it moves.
     pub fn guards_only_copy(&self, budget: Of<'_, Budget>) -> bool {
-        let mut all = self.workloads_of_budget(budget);
-        all.next().is_some_and(|it| self.fewest_in_use(it) == Some(1) && self.keeps_data(it)) && all.next().is_none()
+        self.only_pod_of(budget).is_some_and(|it| self.keeps_data(it))
+    }
+
+    /// The workload of the one pod that a budget guards, if there is no other.
+    fn only_pod_of<'c>(&'c self, budget: Of<'c, Budget>) -> Option<WorkloadRef<'c>> {
+        let mut all = self.workloads_of_budget(budget).filter(|it| self.fewest_in_use(*it) != Some(0));
+        all.next().filter(|it| self.fewest_in_use(*it) == Some(1) && all.next().is_none())
     }
 
     /// What to do where a drain would wait for ever under any budget that keeps one of several pods of a workload.
@@ -114,11 +119,8 @@ impl Cluster<'_> {
 
     /// Whether a budget forbids any eviction of one pod that has to stop before the next one starts: that is mostly meant.
     pub fn keeps_the_only_one(&self, budget: Of<'_, Budget>) -> bool {
-        let mut all = self.workloads_of_budget(budget).filter(|it| self.fewest_in_use(*it) != Some(0));
-        let is_sole = |it: WorkloadRef<'_>| {
-            self.fewest_in_use(it) == Some(1) && (it.is_stateful() || self.strategy_of(it) == StrategyKind::Recreate)
-        };
-        budget.blocks_always() && all.next().is_some_and(is_sole) && all.next().is_none()
+        let stops_first = |it: WorkloadRef<'_>| it.is_stateful() || self.strategy_of(it) == StrategyKind::Recreate;
+        budget.blocks_always() && self.only_pod_of(budget).is_some_and(stops_first)
     }
 
     /// How a budget that lets all pods go comes to keep some: in words, and as a change.
