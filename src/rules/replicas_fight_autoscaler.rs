@@ -31,7 +31,8 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         .because(autoscaler.object.title(), "it scales the workload")
         .help(match cluster.server_side_applier(workload) {
             None if cluster.ignores_in_vain(workload) => RESPECT,
-            None if cluster.is_replaced_by_syncs(workload) => LEAVE,
+            // Any sync would undo `edit-last-applied`.
+            None if cluster.has_own_sync(workload) || cluster.is_replaced_by_syncs(workload) => LEAVE,
             None | Some(ServerSideApplier::Flux) if cluster.is_of_chart(workload.object) => UPGRADE,
             None => FORGET,
             Some(ServerSideApplier::Flux) => HAND_OVER,

@@ -308,7 +308,7 @@ fn variables_of_flux_are_unknown_in_hooks_and_components() {
 fn a_kustomization_that_gathers_applications_leaves_each_its_own_options() {
     let scaler = "---\napiVersion: keda.sh/v1alpha1\nkind: ScaledObject\nmetadata: {name: web}\n\
                   spec: {scaleTargetRef: {name: web}, minReplicaCount: 3, maxReplicaCount: 9}\n";
-    let on_server = "  syncPolicy: {syncOptions: [ServerSideApply=true]}\n";
+    let on_server = "  syncPolicy: {syncOptions: [ServerSideApply=true, RespectIgnoreDifferences=true]}\n";
     let folder = project(&[
         ("apps/kustomization.yaml", "resources: [api, web]\n"),
         ("apps/api/kustomization.yaml", "resources: [it.yaml]\n"),
@@ -319,5 +319,5 @@ fn a_kustomization_that_gathers_applications_leaves_each_its_own_options() {
         ("argocd/web.yaml", &application("web", "apps/web")),
     ]);
     let (_, report, _) = run(&folder, &["--select=replicas-fight-autoscaler", "--output-format=json"]);
-    assert!(report.contains("edit-last-applied") && !report.contains("ignoreDifferences"), "{report}");
+    assert!(report.contains("and `RespectIgnoreDifferences=true` in `syncOptions`"), "{report}");
 }

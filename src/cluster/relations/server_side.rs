@@ -40,7 +40,7 @@ impl Cluster<'_> {
 
     /// Who applies a workload on the server, as far as the project says so.
     pub fn server_side_applier(&self, workload: WorkloadRef<'_>) -> Option<ServerSideApplier> {
-        if self.is_for_flux() && !self.own_syncs.contains_key(&workload.id) {
+        if self.is_for_flux() && !self.has_own_sync(workload) {
             return Some(ServerSideApplier::Flux);
         }
         let on_server: Vec<&ArgoSync> = self.syncs_of(workload).iter().filter(|sync| sync.is_on_server).collect();
@@ -59,6 +59,11 @@ impl Cluster<'_> {
     /// Whether each sync of Argo CD replaces a workload as a whole, so that a field which is not written gets its default.
     pub fn is_replaced_by_syncs(&self, workload: WorkloadRef<'_>) -> bool {
         self.is_synced(workload, |sync| sync.replaces)
+    }
+
+    /// Whether it is known by which application Argo CD applies a workload.
+    pub fn has_own_sync(&self, workload: WorkloadRef<'_>) -> bool {
+        self.own_syncs.contains_key(&workload.id)
     }
 
     fn is_synced(&self, workload: WorkloadRef<'_>, so: impl Fn(&ArgoSync) -> bool) -> bool {
