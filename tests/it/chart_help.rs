@@ -306,3 +306,19 @@ fn a_list_of_members_may_follow_their_number() {
     write("templates/web.yaml", &set.replace("replicas: 3", "replicas: 2"));
     advises(&chart, "quorum-even-replicas", "unless the template makes that from the number");
 }
+
+#[test]
+fn help_names_what_the_values_have_for_it() {
+    let Some((chart, write)) = begin_chart("") else { return };
+    write("values.yaml", "drains: false\nscaler:\n  api: autoscaling/v2beta2\n");
+    write(
+        "templates/web.yaml",
+        &web_with("{{- if .Values.drains }}\nlifecycle: {preStop: {sleep: {seconds: 20}}}\n{{- end }}"),
+    );
+    write(
+        "templates/scaler.yaml",
+        "apiVersion: {{ .Values.scaler.api }}\nkind: HorizontalPodAutoscaler\nmetadata: {name: web}\n",
+    );
+    advises(&chart, "missing-prestop-delay", "switch on the one that the chart has: `drains` adds it");
+    advises(&chart, "kind-not-served", "below `scaler` set `api: autoscaling/v2`");
+}

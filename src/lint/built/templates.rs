@@ -44,6 +44,10 @@ impl Carrier<'_> {
             "quorum-even-replicas" if template.contains("until ") && help.ends_with("list of members first") => {
                 format!("{help}, unless the template makes that from the number")
             }
+            "missing-prestop-delay" | "missing-readiness-probe" => match self.switch_for(rule, place) {
+                Some(adds) => format!("switch on the one that the chart has: {adds}; or, in its place, {help}"),
+                None => help,
+            },
             // Files of values are merged.
             "update-strategy-rejected" if is_block() => {
                 help.replacen("remove the `rollingUpdate` block", "write `rollingUpdate: null` in the values", 1)
@@ -93,8 +97,9 @@ impl Carrier<'_> {
         let (key, set) = self.written(remark.place)?.split_once(": ")?;
         let above = remark.key()?.strip_suffix(key).and_then(|above| above.strip_suffix('.'));
         let step = above.map_or_else(|| format!("set `{key}: "), |above| format!("below `{above}` set `{key}: "));
+        let verb = if field == "apiVersion" { "write" } else { "set" };
         // Argo CD and helmfile have a single value behind `value`, whatever its key is.
-        (set == value && key != "value").then(|| help.replacen(&format!("set `{field}: "), &step, 1))
+        (set == value && key != "value").then(|| help.replacen(&format!("{verb} `{field}: "), &step, 1))
     }
 
     /// What to do where the help names something of another object that an expression prints: with other values, in another
@@ -142,6 +147,13 @@ impl Carrier<'_> {
     pub(super) fn misses_in_packed(&self, rule: &str, place: Span) -> bool {
         let is_of_container = |field: &&str| OF_CONTAINERS.contains(field);
         MISSED.iter().any(|(id, missed)| *id == rule && missed.iter().any(is_of_container)) && self.is_packed(place)
+    }
+
+    /// How a switch that is off gives a container what a rule misses. Beside it the template cannot have the field again.
+    fn switch_for(&self, rule: &str, built: Span) -> Option<String> {
+        let offer = self.offer(rule, built)?;
+        let key = self.written(offer.span)?;
+        (key.ends_with(": false") && !key.contains('\n')).then_some(offer.message)
     }
 
     /// How to get what a rule misses, where a chart can add it: a field to the same container, or an object.
