@@ -24,6 +24,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         let may_pass = cluster.may_pass_signal_on(container, manager);
         let unless = match manager {
             "yarn" => "; Yarn 4 passes the signal on, but not through a `yarnPath`",
+            "pnpm" if may_pass => "; on Alpine, pnpm 9 and 10 pass the signal on to a script that is a single command",
             _ if may_pass => "; on Alpine, npm 10.8 and later pass the signal on to a script that is a single command",
             _ => "",
         };

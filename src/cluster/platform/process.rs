@@ -298,11 +298,11 @@ impl Cluster<'_> {
         (!told && !is_chore(name, rest) && !is_behind_init()).then_some(name)
     }
 
-    /// Whether a package manager may reach its program all the same: npm signals the shell of the script, and busybox's has
+    /// Whether a package manager may reach its program all the same: it signals the shell of the script, and busybox's has
     /// given way to a single command.
-    /// Source: tried with npm 10.8.2 and 11.19.1, and busybox 1.35.
+    /// Source: tried with npm 10.8.2 and 11.19.1, pnpm 9.15 and 10.34, and busybox 1.35.
     pub fn may_pass_signal_on(&self, container: ContainerRef<'_>, manager: &str) -> bool {
-        ["npm", "npx"].contains(&manager)
+        ["npm", "npx", "pnpm"].contains(&manager)
             && (container.image().is_some_and(has_busybox)
                 || self.own_recipe(container).is_some_and(|(_, recipe)| has_busybox(&recipe.base)))
     }
