@@ -243,12 +243,23 @@ fn meant_by(objects: &[Object<'_>], patch: &Node<'_>, is_open: bool) -> Result<u
                         help(Problem { related, ..problem }, step)
                     }
                     (None, Some(near)) => help(problem, format!("did you mean `{near}`?")),
+                    (None, None) if objects.iter().any(|it| may_release(it, kind, name)) => help(problem, OF_A_RELEASE),
                     (None, None) => without_object(problem, of_same_makers(objects, version, kind, name)),
                 },
             }))
         }
     }
 }
+
+/// Whether an object has Flux install a chart that may make another one, going by its name.
+fn may_release(object: &Object<'_>, kind: &str, name: &str) -> bool {
+    object.kind() == "HelmRelease"
+        && kind != "HelmRelease"
+        && format!("{name}-").starts_with(&format!("{}-", object.name()))
+}
+
+const OF_A_RELEASE: &str = "if the HelmRelease makes it, move the patch to its `spec.postRenderers`, or set its `values`; \
+                            else add the object to `resources`";
 
 /// The ways on for a patch that nothing comes near. To remove it is none where its object may have got another kind: that
 /// would be applied without what the patch is there for.
