@@ -46,6 +46,7 @@
 - {name: nats, source: "https://docs.nats.io/running-a-nats-service/configuration/clustering.md"}
 - {name: node-red, source: "https://nodered.org/docs/user-guide/context"}
 - {name: ntfy, source: "https://github.com/binwiederhier/ntfy/issues/1114"}
+- {name: ollama, source: "https://github.com/ollama/ollama/issues/1625"}
 - {name: open-webui, source: "https://docs.openwebui.com/troubleshooting/multi-replica/"}
 - {name: openbao, source: "https://openbao.org/docs/configuration/storage/filesystem/"}
 - {name: pgadmin4, source: "https://www.pgadmin.org/docs/pgadmin4/latest/external_database.html"}

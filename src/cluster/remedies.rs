@@ -42,9 +42,11 @@ impl Cluster<'_> {
     }
 
     /// Whether it costs something that an old pod stays longer: all have to be gone before an update goes on, or the new one
-    /// has its files meanwhile.
+    /// has its files meanwhile, or does its work.
     pub fn minds_a_slow_stop(&self, workload: WorkloadRef<'_>) -> bool {
-        self.strategy_of(workload) == StrategyKind::Recreate || self.overlaps_on_files(workload)
+        self.strategy_of(workload) == StrategyKind::Recreate
+            || self.overlaps_on_files(workload)
+            || self.overlaps_at_work(workload)
     }
 
     /// Whether that is known to do harm: the gap of each update gets longer, or two programs have one state for longer.

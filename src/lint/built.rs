@@ -203,6 +203,10 @@ impl Project<'_> {
             found.retain_mut(|(rule, finding)| {
                 !ASK_FOR_BUDGET.contains(&rule.id) || self.lacks_budget(finding, &project.cluster, alike, fellows)
             });
+            for (_, finding) in found.iter_mut().filter(|(rule, _)| rule.id == "rwo-volume-blocks-surge") {
+                let help = alike.iter().find_map(|it| fellows.claim_advice(it, &project.cluster, finding.subject));
+                finding.help = help.or(finding.help.take());
+            }
             for (_, finding) in found.iter_mut().filter(|(rule, finding)| dropped::depends_on_applier(rule, finding)) {
                 self.tell_who_applies_built(finding, alike, locate::object_at(&first.file, finding.span));
             }

@@ -20,6 +20,7 @@ const FORBIDDING: &[&str] = &[
     "must remain 1",
     "must stay 1",
     "must stay at 1",
+    "needs leader election",
     "never more than one",
     "never scale",
     "only one instance",

@@ -786,6 +786,17 @@ fn a_version_that_somebody_names_counts_more_than_that_of_a_script() {
 }
 
 #[test]
+fn a_budget_keeps_the_version_that_an_old_cluster_knows() {
+    let budget = "apiVersion: policy/v1beta1\nkind: PodDisruptionBudget\nmetadata: {name: tide}\n\
+                  spec: {maxUnavailable: 1, selector: {matchLabels: {app: tide}}}\n";
+    for (version, is_fixed) in [("1.20", false), ("1.21", true)] {
+        let script = format!("gcloud container clusters create tide --cluster-version {version}\n");
+        let folder = project(&[("budget.yaml", budget), ("up", &script)]);
+        assert_eq!(run(&folder, &["--diff"]).1.contains("+apiVersion: policy/v1"), is_fixed, "{version}");
+    }
+}
+
+#[test]
 fn no_fix_meets_a_patch_of_an_overlay_that_is_excluded() {
     let web = deployment("          image: registry.tide.net/tide:1");
     let overlay = "resources: [../base]\npatches: [{target: {kind: Deployment, name: tide}, path: more.yaml}]\n";

@@ -84,7 +84,7 @@ impl<'s> Unseen<'s> {
             let (by_hand, why) = match effect {
                 Effect::Cluster(version) => (
                     "the cluster may be too old for it",
-                    format!("`{file}` names Kubernetes {version}; give `--kubernetes-version` for a hook that fits"),
+                    format!("`{file}` names Kubernetes {version}; give `--kubernetes-version` for a fix that fits"),
                 ),
                 Effect::NoBudgets => {
                     ("Argo CD may refuse it", format!("`{file}` has to allow PodDisruptionBudgets first"))

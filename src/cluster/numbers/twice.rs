@@ -158,6 +158,13 @@ impl Cluster<'_> {
             || self.takes_one_version(workload)
     }
 
+    /// Whether a pod that is meant to work alone still does when an update has started the next one.
+    pub(in crate::cluster) fn overlaps_at_work(&self, workload: WorkloadRef<'_>) -> bool {
+        !self.asks_for_several(workload)
+            && self.sign_of_one(workload).is_some()
+            && self.rollouts_of(workload).any(|it| it.surge > 0)
+    }
+
     /// Whether the only pod of a workload writes to a volume, which the next one opens while it stops.
     pub(in crate::cluster) fn overlaps_on_files(&self, workload: WorkloadRef<'_>) -> bool {
         let is_of_files = |it: &Obstacle<'_>| matches!(it.need, Need::Claim(_) | Need::Mode | Need::Volume);

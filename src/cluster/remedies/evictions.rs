@@ -89,7 +89,7 @@ impl Cluster<'_> {
 
     /// Whether all that a budget guards is one pod with data: all that needs them is out while it moves.
     pub fn guards_only_copy(&self, budget: Of<'_, Budget>) -> bool {
-        self.only_pod_of(budget).is_some_and(|it| self.keeps_data(it))
+        self.only_pod_of(budget).is_some_and(|it| self.keeps_data(it) || self.sign_of_state(it).is_some())
     }
 
     /// The workload of the one pod that a budget guards, if there is no other.

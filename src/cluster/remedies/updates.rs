@@ -1,8 +1,9 @@
 //! How an update gets past what is in its way, or leaves a pod that answers.
 
 use crate::cluster::relations::select::{Match, matches};
-use crate::cluster::{Cluster, Need, Obstacle, RolloutNumbers, ServerSideApplier, WorkloadRef};
-use crate::model::{Amount, PodTemplate, WorkloadKind, kubectl, resource};
+use crate::cluster::{Cluster, Need, Obstacle, Of, RolloutNumbers, ServerSideApplier, WorkloadRef};
+use crate::finding::Subject;
+use crate::model::{Amount, Body, Object, PodTemplate, WorkloadKind, kubectl, resource};
 use crate::repair::Repair;
 
 /// How an update takes a pod before it starts another one.
@@ -166,13 +167,6 @@ impl Cluster<'_> {
     /// What to do where several pods want one claim.
     pub fn claim_advice(&self, workload: WorkloadRef<'_>, pods: i64) -> String {
         if pods == 1 {
-            // With the old pod gone, the new one would still wait for the node of the other.
-            let beside = |(claim, other): (&str, WorkloadRef<'_>)| {
-                format!(
-                    "{} mounts `{claim}`, too, so that `Recreate` would not free it: move the files to a `ReadWriteMany` claim, or, if they share none, give each a claim of its own; a required `podAffinity` to a label of both keeps them on one node, but after a drain they may wait five minutes for it",
-                    other.title()
-                )
-            };
             let other = self
                 .other_users(workload)
                 .find(|(_, other)| other.is_long_running() && self.replicas_of(*other).lowest != Some(0));
@@ -181,7 +175,10 @@ impl Cluster<'_> {
             } else {
                 ": one volume has one writer; in a cluster of one node, leave it if the program bears a second one"
             };
-            return other.map_or_else(|| self.stop_first_advice(workload, why), beside);
+            return other.map_or_else(
+                || self.stop_first_advice(workload, why),
+                |(claim, other)| shared_claim_advice(claim, other.object),
+            );
         }
         // The API server refuses other access modes for a claim that exists.
         let shared = "copy the files to a new claim with ReadWriteMany, of a storage class for shared files";
@@ -189,13 +186,33 @@ impl Cluster<'_> {
             format!(
                 "run one pod that stops before the next one starts, since {why}; only if its pods can share their files, {shared}"
             )
-        } else if workload.is_stateful() {
-            format!("{shared}, or to one per pod by `volumeClaimTemplates`, for which it has to be created anew")
         } else if self.other_users(workload).next().is_some() {
             format!("{shared}, as others mount the old one, too")
+        } else if workload.is_stateful() {
+            format!("{shared}, or to one per pod by `volumeClaimTemplates`, for which it has to be created anew")
         } else {
             format!("{shared}, or into a StatefulSet with a claim per pod")
         }
+    }
+
+    /// What to do about the only pod of a workload, if one that is applied beside it mounts one of its claims. `is_for_one_node`
+    /// tells that of those that come with the other one.
+    pub(crate) fn claim_advice_beside(
+        &self,
+        subject: Subject,
+        other: &Object,
+        is_for_one_node: impl Fn(&str) -> bool,
+    ) -> Option<String> {
+        let workload = self.workload(subject.object()?).filter(|it| self.fixed_replicas(*it) == Some(1))?;
+        let Body::Workload(body) = &other.body else { return None };
+        let runs =
+            (Of { id: 0, object: other, body: body.as_ref() }).is_long_running() && body.replicas.known() != Some(&0);
+        let (ours, theirs) = (&self.template_of(workload)?.spec, &body.template.as_ref().filter(|_| runs)?.spec);
+        let is_held = |name: &str| self.held_claims(workload).any(|it| !it.by_pod && it.claim.object.name() == name);
+        let claim = ours.claims.iter().filter_map(|it| it.name.known()).find(|name| {
+            theirs.claims.iter().any(|it| it.name.known() == Some(name)) && (is_held(name) || is_for_one_node(name))
+        })?;
+        Some(shared_claim_advice(claim, other))
     }
 
     /// The claims that a workload holds for its node, each with another workload that mounts it. One of the same name is a variant of it.
@@ -216,7 +233,7 @@ impl Cluster<'_> {
         let is_tight = || {
             self.keeps_apart(workload).is_some()
                 || self.is_under_quota(workload)
-                || self.is_large(workload)
+                || self.may_fill_its_node(workload)
                 || self.uncounted_gpu(workload).is_some()
         };
         let one_by_one = || format!("write `type: {rolling}` and {ONE_LESS}, if two versions may run side by side");
@@ -285,7 +302,7 @@ impl Cluster<'_> {
         };
         self.may_need_turns(workload)
             || self.is_under_quota(workload)
-            || self.is_large(workload)
+            || self.may_fill_its_node(workload)
             || self.counts_on_domains(workload)
             || self.template_of(workload).is_some_and(is_open)
     }
@@ -295,12 +312,18 @@ impl Cluster<'_> {
         self.may_lack_room(workload) || self.keeps_apart(workload).is_some() || self.files_of_agent(workload).is_some()
     }
 
-    /// Whether one pod takes so much memory that a node may have no room for another.
-    pub(in crate::cluster) fn is_large(&self, workload: WorkloadRef<'_>) -> bool {
+    /// Whether one pod takes so much memory that a node may have no room for another, or is the only one on nodes that are called
+    /// after it, and so are as large as it needs.
+    pub(in crate::cluster) fn may_fill_its_node(&self, workload: WorkloadRef<'_>) -> bool {
         /// 16 GiB, in thousandths of a byte.
         const MUCH: i64 = (16 << 30) * 1000;
+        let has_own_nodes = || {
+            let pools = self.template_of(workload).into_iter().flat_map(|it| &it.spec.node_selector.entries);
+            let is_called_so = |pool: &String| format!("{}-", workload.object.name()).starts_with(&format!("{pool}-"));
+            pools.filter_map(|label| label.value.known()).any(is_called_so) && self.fixed_replicas(workload) == Some(1)
+        };
         let mut requests = self.containers(workload).flat_map(|container| &container.container.requests);
-        requests.any(|request| &*request.resource == "memory" && request.thousandths >= MUCH)
+        requests.any(|request| &*request.resource == "memory" && (request.thousandths >= MUCH || has_own_nodes()))
     }
 
     /// How a rolling update that may stop all pods leaves one: in words, and as a change.
@@ -345,7 +368,7 @@ impl Cluster<'_> {
                 None,
             ),
             // Who forbids a pod more may have no room for it, and the update would wait for ever.
-            None if numbers.surge == 0 || self.is_under_quota(workload) => {
+            None if numbers.surge == 0 || self.is_under_quota(workload) || self.may_fill_its_node(workload) => {
                 ("set `maxUnavailable: 0` and `maxSurge: 1`, if there is always room for one more pod".to_owned(), None)
             }
             // Nobody writes that but to have the old pod out of the way.
@@ -366,5 +389,14 @@ impl Cluster<'_> {
 pub(crate) fn after_saving(step: &str) -> String {
     format!(
         "first save the data outside of the pod, by a dump or a snapshot to load afterwards, for the change deletes them with it; then {step}"
+    )
+}
+
+/// With the old pod gone, the new one would still wait for the node of the other.
+fn shared_claim_advice(claim: &str, other: &Object) -> String {
+    format!(
+        "{} `{}` mounts `{claim}`, too, so that `Recreate` would not free it: move the files to a `ReadWriteMany` claim, or, if they share none, give each a claim of its own; a required `podAffinity` to a label of both keeps them on one node, but after a drain they may wait five minutes for it",
+        other.kind.value,
+        other.name()
     )
 }

@@ -119,12 +119,13 @@ impl Cluster<'_> {
         let has_no_room = || {
             self.may_run_twice(workload).obstacle().is_some()
                 || self.is_under_quota(workload)
-                || self.is_large(workload)
+                || self.may_fill_its_node(workload)
                 || self.unknown_claim(workload).is_some()
                 || self.counts_on_domains(workload)
                 || self.places_for(workload).is_some_and(|places| places < self.at_once(after, pods_after))
         };
-        let is_tight = || self.is_large(workload) || self.is_under_quota(workload) || self.counts_on_domains(workload);
+        let is_tight =
+            || self.may_fill_its_node(workload) || self.is_under_quota(workload) || self.counts_on_domains(workload);
         // The second pod would be evicted with the first, or be held there by a budget.
         let is_crowded = pods_after > pods && self.has_to_share_a_node(workload);
         let waits = keeps_one && (self.may_have_one_ready(workload) || pods == 1 && is_tight())
@@ -145,30 +146,39 @@ impl Cluster<'_> {
             };
             self.store_in_pod(workload).is_some()
                 || self.keeps_keys_in_memory(workload)
+                || self.store_of(workload).is_none()
+                    && self.has_data_in_empty_dir(workload)
+                    && self.sign_of_state(workload).is_some()
                 || self.store_of(workload).is_some()
                     && self.rollouts_of(workload).any(|it| it.surge > 0)
                     && is_on_folder()
         })
     }
 
-    /// Whether a repair replaces the only pod of a workload, and with it an `emptyDir` that looks like its data.
+    /// Whether a repair replaces the only pod of a workload, and with it what may be its data.
     pub(crate) fn may_wipe_files(&self, repair: &Repair) -> bool {
         repair.changes.iter().filter_map(|change| self.updated_by(change)).any(|workload| {
-            let Some(PodTemplate { spec, .. }) = self.template_of(workload) else { return false };
-            let is_temporary = |mount: &Mount| {
-                spec.volumes
-                    .iter()
-                    .any(|it| it.storage == Storage::Temporary && it.name.known() == mount.volume.as_ref())
-            };
-            let is_for_data = |mount: &Mount| {
-                let called = [mount.volume.as_deref().unwrap_or(""), &mount.path];
-                called.iter().flat_map(|it| it.split(['-', '/'])).any(|word| OF_DATA.contains(&word))
-                    || mount.path.starts_with("/var/lib/") && self.sign_of_state(workload).is_some()
-            };
-            let mut mounts = spec.containers.iter().flat_map(|it| &it.mounts);
-            mounts.any(|it| !it.read_only && is_temporary(it) && is_for_data(it))
-                && self.replicas_of(workload).lowest == Some(1)
+            self.has_data_in_empty_dir(workload)
+                || self.fixed_replicas(workload) == Some(1)
+                    && !self.has_data(workload)
+                    && self.sign_of_state(workload).is_some()
         })
+    }
+
+    /// Whether the only pod of a workload has an `emptyDir` that looks like its data.
+    fn has_data_in_empty_dir(&self, workload: WorkloadRef<'_>) -> bool {
+        let Some(PodTemplate { spec, .. }) = self.template_of(workload) else { return false };
+        let is_temporary = |mount: &Mount| {
+            spec.volumes.iter().any(|it| it.storage == Storage::Temporary && it.name.known() == mount.volume.as_ref())
+        };
+        let is_for_data = |mount: &Mount| {
+            let called = [mount.volume.as_deref().unwrap_or(""), &mount.path];
+            called.iter().flat_map(|it| it.split(['-', '/'])).any(|word| OF_DATA.contains(&word))
+                || mount.path.starts_with("/var/lib/") && self.sign_of_state(workload).is_some()
+        };
+        let mut mounts = spec.containers.iter().flat_map(|it| &it.mounts);
+        mounts.any(|it| !it.read_only && is_temporary(it) && is_for_data(it))
+            && self.replicas_of(workload).lowest == Some(1)
     }
 
     /// The workload whose pods a change replaces.

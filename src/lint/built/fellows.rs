@@ -1,5 +1,5 @@
 //! Kustomizations that are applied side by side to one namespace: what one lacks may be in another one, as budgets that a
-//! platform keeps for all. That takes findings away, and brings none.
+//! platform keeps for all. That takes findings away or changes their help, and brings none.
 
 use std::sync::OnceLock;
 
@@ -67,6 +67,15 @@ impl<'w> Fellows<'w> {
         found.map(|(_, object)| *object)
     }
 
+    /// What to do about a workload's claims, if one of another kustomization holds one of them on its node.
+    pub(super) fn claim_advice(&self, world: &World, cluster: &Cluster<'_>, subject: Subject) -> Option<String> {
+        let others = self.that_may_be(Absent::Pods)?.get(cluster.namespace_of_subject(subject)?)?;
+        others.iter().take(MOST).find_map(|(other, object)| {
+            let advice = cluster.claim_advice_beside(subject, object, |claim| has_claim_for_one_node(other, claim));
+            advice.filter(|_| are_fellows(world, other))
+        })
+    }
+
     fn that_may_be(&self, absent: Absent) -> Option<&ByNamespace<'w>> {
         Some(self.objects.get(absent as usize)?.get_or_init(|| {
             let mut found = ByNamespace::default();
@@ -91,4 +100,13 @@ fn are_fellows(one: &World, other: &World) -> bool {
 
 fn workloads(world: &World) -> impl Iterator<Item = &str> {
     world.file.objects.iter().filter(|it| matches!(it.body, Body::Workload(_))).map(Object::name)
+}
+
+fn has_claim_for_one_node(world: &World, name: &str) -> bool {
+    world.file.objects.iter().filter(|it| it.name() == name).any(|it| match &it.body {
+        Body::Claim(claim) => {
+            claim.access_modes.iter().all(|mode| mode.known().is_some_and(|it| it == "ReadWriteOnce"))
+        }
+        _ => false,
+    })
 }

@@ -6,7 +6,7 @@ use std::path::Path;
 use crate::cli::beside::read;
 use crate::cli::called::is_of_tasks;
 use crate::cli::paths::name_of;
-use crate::cluster::{is_kustomization, makes_budgets};
+use crate::cluster::{Feature, is_kustomization, makes_budgets};
 use crate::model::may_meet_a_fix;
 use crate::policy::Version;
 use crate::report::Diagnostic;
@@ -44,7 +44,9 @@ impl Effect {
                 writes("preStop") && charts.iter().any(|chart| parts(chart).all(|part| words.contains(part)))
             }
             Self::Pods(named) => diagnostic.rule.id == "missing-pdb" && charts.contains(named),
-            Self::Cluster(_) => writes("sleep:") || writes("\"sleep\":"),
+            Self::Cluster(version) => {
+                writes("sleep:") || writes("\"sleep\":") || writes("policy/v1") && !Feature::PolicyV1.is_in(*version)
+            }
             Self::Values(named) => charts.contains(named),
             Self::AnyValues => !charts.is_empty(),
             Self::Patch(words) => {
