@@ -322,3 +322,51 @@ fn help_names_what_the_values_have_for_it() {
     advises(&chart, "missing-prestop-delay", "switch on the one that the chart has: `drains` adds it");
     advises(&chart, "kind-not-served", "below `scaler` set `api: autoscaling/v2`");
 }
+
+#[test]
+fn no_hook_is_written_that_other_values_do_not_go_with() {
+    let by_values = "{{- if .Values.hooks }}\nlifecycle: {{ toJson .Values.hooks }}\n{{- end }}";
+    let own = "{{- else if .Values.paired }}\nlifecycle: {preStop: {exec: {command: [/resign]}}}\n{{- end }}";
+    let recreate = "{{- if .Values.paired }}\n  strategy:\n    type: Recreate\n{{- end }}\n  template:";
+    for (template, readme, is_fixed) in [
+        (web_with(by_values), "", true),
+        (web_with(by_values), "Needs Kubernetes 1.24 or later.", false),
+        (web_with(&by_values.replace("{{- end }}", own)), "", false),
+        (web_with(by_values).replacen("  template:", recreate, 1), "", false),
+    ] {
+        let Some((chart, write)) = begin_chart("") else { return };
+        write("values.yaml", "paired: false\nhooks: {}\n");
+        write("README.md", readme);
+        write("templates/web.yaml", &template);
+        assert_eq!(has_fix(&chart, "missing-prestop-delay"), is_fixed, "{readme}{template}");
+    }
+}
+
+#[test]
+fn the_old_pod_of_a_published_chart_still_goes_first() {
+    let Some((chart, write)) = begin_chart("") else { return };
+    let strategy = "  strategy: {rollingUpdate: {maxUnavailable: 9}}\n  template:";
+    write("templates/web.yaml", &WEB.replacen("  template:", strategy, 1));
+    assert!(has_fix(&chart, "rollout-drops-all-pods"));
+    write("README.md", "helm repo add shop https://charts.shop.example\n");
+    assert!(!has_fix(&chart, "rollout-drops-all-pods"));
+}
+
+#[test]
+fn a_short_grace_period_may_have_been_copied() {
+    let Some((chart, write)) = begin_chart("") else { return };
+    let grace = "terminationGracePeriodSeconds: {{ .Values.grace }}\n      containers:";
+    write("templates/web.yaml", &web_with("").replace("containers:", grace));
+    for (seconds, applicability) in [(10, "unsafe"), (30, "safe")] {
+        write("values.yaml", &format!("grace: {seconds}\n"));
+        let report = report(chart.path(), &["--isolated", "--select", "missing-prestop-delay"]);
+        assert_eq!(report["diagnostics"][0]["fix"]["applicability"], applicability);
+    }
+}
+
+/// Whether the one finding of a rule has a fix.
+fn has_fix(chart: &TempDir, rule: &str) -> bool {
+    let report = report(chart.path(), &["--isolated", "--select", rule]);
+    assert_eq!(report["diagnostics"][0]["rule"], rule);
+    !report["diagnostics"][0]["fix"].is_null()
+}

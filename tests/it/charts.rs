@@ -788,6 +788,9 @@ fn a_hook_for_all_who_install_a_published_chart_is_no_safe_fix() {
     assert_ne!(safe(), b"");
     write("Chart.yaml", "apiVersion: v2\nname: web\nversion: 1.0.0\nhome: https://shop.net\n");
     assert_eq!(safe(), b"");
+    assert!(!diff(chart.path(), "missing-prestop-delay").contains("seconds: 10"));
+    write("templates/web.yaml", &web_with(""));
+    assert_eq!(safe(), b"");
     assert!(diff(chart.path(), "missing-prestop-delay").contains("seconds: 10"));
 }
 

@@ -3,6 +3,7 @@
 
 mod attempts;
 mod tasks;
+mod untried;
 
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
@@ -20,8 +21,7 @@ use super::run::Run;
 use super::{Plan, Planned, Texts};
 use crate::cli::helm::{Helm, Refusal};
 use crate::cli::origins::CHART;
-use crate::cli::paths::name_of;
-use crate::compose::{Rendering, helm};
+use crate::compose::Rendering;
 use crate::finding::{Edit, Fix};
 use crate::fix;
 use crate::repair::{Applicability, Repair};
@@ -165,6 +165,7 @@ impl Workshop<'_> {
         for run in self.runs.iter().filter_map(|run| self.run(*run, &self.plan.texts).ok()) {
             let own = run.files();
             all.add(run.key("", &own).name());
+            all.add(self.is_published(&run.layout.folder).to_string());
             files.extend(own);
         }
         let roles = files.iter().map(|file| file.and_then(|file| self.sources.get(file)).map(|source| source.role));
@@ -218,11 +219,11 @@ impl Workshop<'_> {
                 applicability = applicability.min(*limit);
                 edits.extend(way.iter().filter(|edit| !edits.contains(edit)).cloned().collect::<Vec<_>>());
             }
-            if edits.iter().any(|edit| self.has_untried_rival(edit, &before) || self.takes_key_of_others(edit)) {
+            let Some(diagnostic) = diagnostics.get(number) else { continue };
+            if edits.iter().any(|edit| self.harms_untried(edit, diagnostic, &before)) {
                 continue;
             }
-            // Helm puts their hook beside it, and their grace period or their cluster may not do for it.
-            if edits.iter().any(|edit| edit.text.contains("preStop") && self.is_for_strangers(edit)) {
+            if self.may_not_fit(&edits) {
                 applicability = applicability.min(Applicability::Unsafe);
             }
             edits.sort_by_key(|edit| edit.span);
@@ -231,41 +232,6 @@ impl Workshop<'_> {
             }
         }
         fixes
-    }
-
-    /// Whether values that were not rendered with an edit have what may not stand beside it: Helm refuses them as they are, or
-    /// they are called as a layer on top of its file, as `values-prod-eu.yaml` is.
-    fn has_untried_rival(&self, edit: &Edit, rendered: &BTreeMap<usize, Before>) -> bool {
-        const RIVALS: &[(&str, &str)] = &[("preStop", "preStop"), ("maxUnavailable", "minAvailable")];
-        let Some((_, rival)) = RIVALS.iter().find(|(written, _)| edit.text.contains(written)) else { return false };
-        let edited = Path::new(self.sources.get(edit.span.source).map_or("", |source| source.location()));
-        let stem = edited.file_stem().map(|stem| format!("{}-", stem.display())).filter(|stem| stem != "values-");
-        self.runs.iter().filter_map(|run| Some((run, &self.plan.runs.get(*run)?.given))).any(|(run, given)| {
-            let is_layer = |file: &Path| {
-                stem.as_ref().is_some_and(|stem| name_of(file).starts_with(stem))
-                    && given.files.iter().all(|it| it != edited)
-            };
-            let mut untried = given.all_files().filter(|file| !rendered.contains_key(run) || is_layer(file));
-            untried.any(|file| self.plan.texts.read(file).is_ok_and(|text| text.contains(rival)))
-        })
-    }
-
-    /// Whether an edit takes `minAvailable` out of the values of a published chart: who sets it gets both numbers then.
-    fn takes_key_of_others(&self, edit: &Edit) -> bool {
-        let values = self.sources.get(edit.span.source).filter(|source| source.location().ends_with("/values.yaml"));
-        let old = values.and_then(|source| source.text.get(edit.span.start as usize..edit.span.end as usize));
-        old.is_some_and(|old| old.contains("minAvailable")) && self.is_for_strangers(edit)
-    }
-
-    /// Whether an edit reaches all who install a chart that is published.
-    fn is_for_strangers(&self, edit: &Edit) -> bool {
-        let Some(file) = self.sources.get(edit.span.source).map(|source| Path::new(source.location())) else {
-            return false;
-        };
-        let is_published =
-            |folder: &Path| self.plan.texts.read(&folder.join(CHART)).is_ok_and(|it| helm::is_published(&it));
-        let has_it = |folder: &&Path| file == folder.join("values.yaml") || file.starts_with(folder.join("templates"));
-        file.ancestors().find(has_it).is_some_and(is_published)
     }
 
     fn run<'r>(&'r self, run: usize, texts: &'r Texts) -> Result<Run<'r>, Refusal> {

@@ -1,0 +1,119 @@
+//! What a fix meets with values that were not rendered: those of a chart's users, and switches that are off here.
+
+use std::collections::BTreeMap;
+use std::path::Path;
+
+use super::Workshop;
+use super::attempts::Before;
+use crate::cli::origins::CHART;
+use crate::cli::paths::name_of;
+use crate::cluster::DEFAULT_GRACE_PERIOD;
+use crate::compose::helm;
+use crate::finding::Edit;
+use crate::report::Diagnostic;
+
+/// Rules whose fixes let an old pod wait for a new one.
+const OF_STRATEGIES: &[&str] = &["recreate-downtime", "rollout-drops-all-pods"];
+
+impl Workshop<'_> {
+    /// Whether an edit for a finding may do harm with other values than those that it was `rendered` with.
+    pub(super) fn harms_untried(
+        &self,
+        edit: &Edit,
+        diagnostic: &Diagnostic,
+        rendered: &BTreeMap<usize, Before>,
+    ) -> bool {
+        self.has_untried_rival(edit, rendered)
+            || self.meets_values_of_users(edit, diagnostic) && self.is_for_strangers(edit)
+            || edit.text.contains("preStop") && self.meets_other_branch(edit, diagnostic)
+    }
+
+    /// Whether edits write a hook for which somebody's grace period or cluster may not do: that of a stranger, or of who has
+    /// copied a short one from the values.
+    pub(super) fn may_not_fit(&self, edits: &[Edit]) -> bool {
+        let mut numbers = edits.iter().filter_map(|edit| self.replaced_in_values(edit)?.parse::<i64>().ok());
+        let was_short = numbers.any(|grace| grace < DEFAULT_GRACE_PERIOD);
+        edits.iter().any(|edit| edit.text.contains("preStop") && (was_short || self.is_for_strangers(edit)))
+    }
+
+    /// Whether values that were not rendered with an edit have what may not stand beside it: Helm refuses them as they are, or
+    /// they are called as a layer on top of its file, as `values-prod-eu.yaml` is.
+    fn has_untried_rival(&self, edit: &Edit, rendered: &BTreeMap<usize, Before>) -> bool {
+        const RIVALS: &[(&str, &str)] = &[("preStop", "preStop"), ("maxUnavailable", "minAvailable")];
+        let Some((_, rival)) = RIVALS.iter().find(|(written, _)| edit.text.contains(written)) else { return false };
+        let edited = Path::new(self.sources.get(edit.span.source).map_or("", |source| source.location()));
+        let stem = edited.file_stem().map(|stem| format!("{}-", stem.display())).filter(|stem| stem != "values-");
+        self.runs.iter().filter_map(|run| Some((run, &self.plan.runs.get(*run)?.given))).any(|(run, given)| {
+            let is_layer = |file: &Path| {
+                stem.as_ref().is_some_and(|stem| name_of(file).starts_with(stem))
+                    && given.files.iter().all(|it| it != edited)
+            };
+            let mut untried = given.all_files().filter(|file| !rendered.contains_key(run) || is_layer(file));
+            untried.any(|file| self.plan.texts.read(file).is_ok_and(|text| text.contains(rival)))
+        })
+    }
+
+    /// Helm merges values: who sets `minAvailable`, a hook or `maxSurge: 0` would get what the API server refuses. And for a
+    /// volume that they add, the old pod may have to go first.
+    fn meets_values_of_users(&self, edit: &Edit, diagnostic: &Diagnostic) -> bool {
+        OF_STRATEGIES.contains(&diagnostic.rule.id)
+            || self
+                .replaced_in_values(edit)
+                .is_some_and(|old| old.contains("minAvailable") || edit.text.contains("preStop"))
+    }
+
+    /// What an edit replaces, if it is one of a chart's own values.
+    fn replaced_in_values(&self, edit: &Edit) -> Option<&str> {
+        let values = self.sources.get(edit.span.source).filter(|source| source.location().ends_with("/values.yaml"))?;
+        values.text.get(edit.span.start as usize..edit.span.end as usize)
+    }
+
+    /// Whether a new hook would, by a switch, lengthen the gap of `Recreate`, or take the place of the chart's own.
+    fn meets_other_branch(&self, edit: &Edit, diagnostic: &Diagnostic) -> bool {
+        let place = diagnostic.finding.span;
+        let template = self.sources.get(place.source).filter(|_| self.chart_of(edit).is_some());
+        let Some(object) = template.and_then(|it| document_around(&it.text, place.start)) else { return false };
+        let layout = self.runs.first().and_then(|run| self.plan.runs.get(*run)).map(|run| &run.layout);
+        let mut templates = layout.iter().flat_map(|it| &it.templates).filter_map(|it| self.plan.texts.read(it).ok());
+        object.lines().any(|line| line.trim() == "type: Recreate")
+            || self.replaced_in_values(edit).is_some()
+                && templates.any(|text| keys_before_own_hooks(&text).any(|key| object.contains(key)))
+    }
+
+    /// Whether an edit reaches all who install a chart that is published.
+    fn is_for_strangers(&self, edit: &Edit) -> bool {
+        self.chart_of(edit).is_some_and(|folder| self.is_published(folder))
+    }
+
+    /// Whether the chart in a folder is for others, by its recipe or by what its README tells them.
+    pub(super) fn is_published(&self, folder: &Path) -> bool {
+        const TO_USERS: &[&str] = &["helm repo add", "oci://", "Kubernetes 1.", "Kubernetes >="];
+        let read = |name: &str| self.plan.texts.read(&folder.join(name));
+        read(CHART).is_ok_and(|it| helm::is_published(&it))
+            || read("README.md").is_ok_and(|it| TO_USERS.iter().any(|words| it.contains(words)))
+    }
+
+    /// The folder of the chart whose templates or own values an edit changes.
+    fn chart_of(&self, edit: &Edit) -> Option<&Path> {
+        let file = Path::new(self.sources.get(edit.span.source)?.location());
+        let has_it = |folder: &&Path| file == folder.join("values.yaml") || file.starts_with(folder.join("templates"));
+        file.ancestors().find(has_it).filter(|folder| self.plan.texts.read(&folder.join(CHART)).is_ok())
+    }
+}
+
+fn document_around(template: &str, at: u32) -> Option<&str> {
+    let start = template.get(..at as usize)?.rfind("\n---").map_or(0, |before| before + 1);
+    template.get(start..)?.split("\n---").next()
+}
+
+/// The keys of the values without which a template prints a hook of its own: those right above an `else` that has one.
+fn keys_before_own_hooks(template: &str) -> impl Iterator<Item = &str> {
+    /// How many lines either branch takes to get to the point.
+    const NEAR: usize = 4;
+    template.match_indices("else").filter_map(|(at, _)| {
+        let (before, after) = template.split_at_checked(at)?;
+        after.lines().take(NEAR).find(|line| line.contains("preStop"))?;
+        let key = before.lines().rev().take(NEAR).find_map(|line| line.get(line.find(".Values.")?..))?;
+        key.split([' ', ')', '}', '|']).next()
+    })
+}
