@@ -3,9 +3,12 @@
 use crate::cluster::Feature;
 use crate::policy::Version;
 
-/// How Terraform, kubespray, k3s, kubeadm, kOps and the command lines of clouds are told, in small letters.
+/// How Terraform, kubespray, k3s, kubeadm, kOps and the command lines of clouds are told, in small letters. Cluster
+/// Autoscaler has the version of its cluster.
 const KEYS: &[&str] = &[
     "--cluster-version",
+    "--kubernetes-version",
+    "/cluster-autoscaler:",
     "cluster_version",
     "eks_version",
     "k3s_version",
@@ -48,6 +51,8 @@ mod tests {
     fn a_version_is_found_as_tools_are_told_it() {
         for (text, version) in [
             ("gcloud container clusters create shop --cluster-version \"1.29\"", Some("1.29")),
+            ("az aks create -n shop --kubernetes-version 1.28.5", Some("1.28")),
+            ("image: registry.k8s.io/autoscaling/cluster-autoscaler:v1.28.2", Some("1.28")),
             ("INSTALL_K3S_VERSION=v1.27.4+k3s1 sh install", Some("1.27")),
             ("variable \"cluster_version\" {\n  type = string\n  default = \"1.28\"\n}\n", Some("1.28")),
             ("apiVersion: eksctl.io/v1alpha5\nmetadata:\n  version: '1.26'\n", Some("1.26")),
