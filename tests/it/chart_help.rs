@@ -310,17 +310,17 @@ fn a_list_of_members_may_follow_their_number() {
 #[test]
 fn help_names_what_the_values_have_for_it() {
     let Some((chart, write)) = begin_chart("") else { return };
-    write("values.yaml", "drains: false\nscaler:\n  api: autoscaling/v2beta2\n");
+    write("values.yaml", "drains: false\nscaler:\n  api: \"v2beta2\"\n");
     write(
         "templates/web.yaml",
         &web_with("{{- if .Values.drains }}\nlifecycle: {preStop: {sleep: {seconds: 20}}}\n{{- end }}"),
     );
     write(
         "templates/scaler.yaml",
-        "apiVersion: {{ .Values.scaler.api }}\nkind: HorizontalPodAutoscaler\nmetadata: {name: web}\n",
+        "apiVersion: autoscaling/{{ .Values.scaler.api }}\nkind: HorizontalPodAutoscaler\nmetadata: {name: web}\n",
     );
     advises(&chart, "missing-prestop-delay", "switch on the one that the chart has: `drains` adds it");
-    advises(&chart, "kind-not-served", "below `scaler` set `api: autoscaling/v2`");
+    advises(&chart, "kind-not-served", "below `scaler` set `api: v2`");
 }
 
 #[test]

@@ -98,8 +98,11 @@ impl Carrier<'_> {
         let above = remark.key()?.strip_suffix(key).and_then(|above| above.strip_suffix('.'));
         let step = above.map_or_else(|| format!("set `{key}: "), |above| format!("below `{above}` set `{key}: "));
         let verb = if field == "apiVersion" { "write" } else { "set" };
+        // The template may print the group of an API itself.
+        let group = value.strip_suffix(set).or_else(|| value.strip_suffix(set.trim_matches('"')));
+        let group = group.filter(|it| it.is_empty() || it.ends_with('/'))?;
         // Argo CD and helmfile have a single value behind `value`, whatever its key is.
-        (set == value && key != "value").then(|| help.replacen(&format!("{verb} `{field}: "), &step, 1))
+        (key != "value").then(|| help.replacen(&format!("{verb} `{field}: {group}"), &step, 1))
     }
 
     /// What to do where the help names something of another object that an expression prints: with other values, in another
