@@ -15,6 +15,7 @@ mod templates;
 mod variants;
 mod versions;
 
+use std::cell::LazyCell;
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, OnceLock};
@@ -175,9 +176,10 @@ impl Project<'_> {
             let appliers = Applier::unless_usual(&worlds.appliers);
             let keep = |object: &Object| is_looked_up || alike.iter().all(|world| keep_built(appliers, world, object));
             project.cluster.leave_scales(keep);
-            let syncs: Vec<_> = alike.iter().flat_map(|world| syncs_built(appliers, world)).collect();
-            project.cluster.sync_as(|object| match self.file(first.origin(object.span).source) {
-                Some(file) if syncs.is_empty() => syncs_gathered(appliers, first, file),
+            let syncs =
+                LazyCell::new(|| alike.iter().flat_map(|it| syncs_built(&worlds.appliers, it)).collect::<Vec<_>>());
+            project.cluster.sync_as(appliers.is_empty(), |object| match self.file(first.origin(object.span).source) {
+                Some(file) if syncs.is_empty() => syncs_gathered(&worlds.appliers, first, file),
                 _ => syncs.clone(),
             });
         }

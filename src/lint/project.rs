@@ -159,13 +159,16 @@ impl<'f> Project<'f> {
             let folder = |id: SourceId| by_id.get(id.0 as usize)?.map(|file| folder_of(file.source.location()));
             cluster.put_aside(|id| folder(id).is_some_and(|folder| worlds.is_left_over(folder)));
         }
-        let appliers = worlds.map_or(&[][..], |worlds| Applier::unless_usual(&worlds.appliers));
+        let appliers = worlds.map_or(&[][..], |worlds| &worlds.appliers);
         if !appliers.is_empty() {
             let folder = |object: &Object| {
                 by_id.get(object.span.source.0 as usize)?.map(|file| folder_of(file.source.location()))
             };
-            cluster.leave_scales(|object| folder(object).is_some_and(|folder| keep_written(appliers, folder, object)));
-            cluster.sync_as(|object| folder(object).map_or_else(Vec::new, |folder| syncs_written(appliers, folder)));
+            let special = Applier::unless_usual(appliers);
+            cluster.leave_scales(|object| folder(object).is_some_and(|folder| keep_written(special, folder, object)));
+            cluster.sync_as(special.is_empty(), |object| {
+                folder(object).map_or_else(Vec::new, |folder| syncs_written(appliers, folder))
+            });
         }
         Self {
             files: by_id,

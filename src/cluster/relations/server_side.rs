@@ -27,9 +27,11 @@ pub(in crate::cluster) fn syncs<'o>(objects: impl Iterator<Item = &'o Object>) -
 }
 
 impl Cluster<'_> {
-    /// Learns how Argo CD is told to apply workloads, where it is known by which applications.
-    pub(crate) fn sync_as(&mut self, of: impl Fn(&Object) -> Vec<ArgoSync>) {
-        let all = self.all.workloads.iter().filter_map(|&id| Some((id, of(self.object(id)?))));
+    /// Learns how Argo CD is told to apply workloads, where it is known by which applications. If all of these
+    /// `are_usual`, that only matters beside an autoscaler.
+    pub(crate) fn sync_as(&mut self, are_usual: bool, of: impl Fn(&Object) -> Vec<ArgoSync>) {
+        let matters = |id: &&u32| !are_usual || !self.relations.autoscalers.sources_of(**id).is_empty();
+        let all = self.all.workloads.iter().filter(matters).filter_map(|&id| Some((id, of(self.object(id)?))));
         self.own_syncs = all.filter(|(_, syncs)| !syncs.is_empty()).collect();
     }
 
