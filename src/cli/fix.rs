@@ -78,8 +78,8 @@ impl Fixing<'_> {
         if wakes_findings(&outcome) {
             let texts = outcome.files.iter().map(|file| (file.source, file.after.clone())).collect();
             let before = std::mem::replace(&mut outcome.report, self.lint_again(&texts));
-            leave_out_again(&mut outcome.report, &before);
             unseen.settle(&mut outcome.report, least);
+            leave_out_again(&mut outcome.report, &before);
         }
         match self.stdin() {
             None => Ok(Done::Left(Box::new(outcome.report))),
