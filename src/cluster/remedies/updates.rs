@@ -177,7 +177,7 @@ impl Cluster<'_> {
             };
             return other.map_or_else(
                 || self.stop_first_advice(workload, why),
-                |(claim, other)| shared_claim_advice(claim, other.object),
+                |(claim, other)| shared_claim_advice(claim, other),
             );
         }
         // The API server refuses other access modes for a claim that exists.
@@ -205,8 +205,8 @@ impl Cluster<'_> {
     ) -> Option<String> {
         let workload = self.workload(subject.object()?).filter(|it| self.fixed_replicas(*it) == Some(1))?;
         let Body::Workload(body) = &other.body else { return None };
-        let runs =
-            (Of { id: 0, object: other, body: body.as_ref() }).is_long_running() && body.replicas.known() != Some(&0);
+        let other = Of { id: 0, object: other, body: body.as_ref() };
+        let runs = other.is_long_running() && body.replicas.known() != Some(&0);
         let (ours, theirs) = (&self.template_of(workload)?.spec, &body.template.as_ref().filter(|_| runs)?.spec);
         let is_held = |name: &str| self.held_claims(workload).any(|it| !it.by_pod && it.claim.object.name() == name);
         let claim = ours.claims.iter().filter_map(|it| it.name.known()).find(|name| {
@@ -393,10 +393,9 @@ pub(crate) fn after_saving(step: &str) -> String {
 }
 
 /// With the old pod gone, the new one would still wait for the node of the other.
-fn shared_claim_advice(claim: &str, other: &Object) -> String {
+fn shared_claim_advice(claim: &str, other: WorkloadRef<'_>) -> String {
     format!(
-        "{} `{}` mounts `{claim}`, too, so that `Recreate` would not free it: move the files to a `ReadWriteMany` claim, or, if they share none, give each a claim of its own; a required `podAffinity` to a label of both keeps them on one node, but after a drain they may wait five minutes for it",
-        other.kind.value,
-        other.name()
+        "{} mounts `{claim}`, too, so that `Recreate` would not free it: move the files to a `ReadWriteMany` claim, or, if they share none, give each a claim of its own; a required `podAffinity` to a label of both keeps them on one node, but after a drain they may wait five minutes for it",
+        other.title()
     )
 }

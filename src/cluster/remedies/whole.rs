@@ -146,12 +146,10 @@ impl Cluster<'_> {
             };
             self.store_in_pod(workload).is_some()
                 || self.keeps_keys_in_memory(workload)
-                || self.store_of(workload).is_none()
-                    && self.has_data_in_empty_dir(workload)
-                    && self.sign_of_state(workload).is_some()
-                || self.store_of(workload).is_some()
-                    && self.rollouts_of(workload).any(|it| it.surge > 0)
-                    && is_on_folder()
+                || match self.store_of(workload) {
+                    Some(_) => self.rollouts_of(workload).any(|it| it.surge > 0) && is_on_folder(),
+                    None => self.has_data_in_empty_dir(workload) && self.sign_of_state(workload).is_some(),
+                }
         })
     }
 

@@ -68,7 +68,7 @@ impl<'w> Carrier<'w> {
         let remarks = self.remarks(place).filter(|remark| !remark.is_key() || remark.place != span);
         let carried = Finding {
             span,
-            related: finding.related.iter().map(related).chain(remarks.map(label)).chain(offer).collect(),
+            related: finding.related.iter().map(related).chain(remarks.map(label)).chain(offer.clone()).collect(),
             repair: repair
                 .filter(|_| !is_chart)
                 .and_then(|repair| self.repair(repair, shared.allows(self, rule.id, repair)?)),
@@ -80,7 +80,7 @@ impl<'w> Carrier<'w> {
             help: switch.map(|adds| format!("the chart has one: {adds}")).or(stays).or(otherwise).or_else(|| {
                 let help = finding.help.clone()?;
                 Some(if is_chart {
-                    self.in_template(help, rule.id, place)
+                    self.in_template(help, rule.id, place, offer.as_ref())
                 } else {
                     self.with_base(help, finding.repair.as_ref(), inside, place)
                 })

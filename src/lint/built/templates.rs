@@ -10,11 +10,11 @@ use crate::finding::{Finding, Label};
 use crate::lint::{File, locate};
 use crate::source::Span;
 use crate::words::noted;
-use crate::yaml::indentation;
+use crate::yaml::{document_at, indentation};
 
 impl Carrier<'_> {
-    /// What to do in the template that has printed a place.
-    pub(super) fn in_template(&self, help: String, rule: &str, place: Span) -> String {
+    /// What to do in the template that has printed a place. `offer` is how the chart can add what the rule misses.
+    pub(super) fn in_template(&self, help: String, rule: &str, place: Span, offer: Option<&Label>) -> String {
         let origin = self.world.origin(place);
         let is_of_values = self.remarks(place).any(Remark::is_key);
         let template = self.project.file(origin.source).and_then(File::whole_text).unwrap_or("");
@@ -44,8 +44,8 @@ impl Carrier<'_> {
             "quorum-even-replicas" if template.contains("until ") && help.ends_with("list of members first") => {
                 format!("{help}, unless the template makes that from the number")
             }
-            "missing-prestop-delay" | "missing-readiness-probe" => match self.switch_for(rule, place) {
-                Some(adds) => format!("switch on the one that the chart has: {adds}; or, in its place, {help}"),
+            "missing-prestop-delay" | "missing-readiness-probe" => match offer.filter(|it| self.is_switched_off(it)) {
+                Some(it) => format!("switch on the one that the chart has: {}; or, in its place, {help}", it.message),
                 None => help,
             },
             // Files of values are merged.
@@ -74,8 +74,8 @@ impl Carrier<'_> {
     /// The file and line where a chart makes another time of the value that is the grace period around a place of a template.
     /// A longer grace period leaves no more room then.
     fn follower_of_grace(&self, template: &str, place: Span) -> Option<(&str, usize)> {
-        let start = template.get(..place.start as usize)?.rfind("\n---").unwrap_or(0);
-        let document = template.get(start..)?.trim_start().split("\n---").next()?;
+        let range = document_at(template, place.start);
+        let document = template.get(range.start as usize..range.end as usize)?;
         let field = format!("{GRACE}:");
         let value = document.lines().filter(|line| line.trim_start().starts_with(&field)).flat_map(values_in).next()?;
         let follows = |line: &str| {
@@ -152,11 +152,9 @@ impl Carrier<'_> {
         MISSED.iter().any(|(id, missed)| *id == rule && missed.iter().any(is_of_container)) && self.is_packed(place)
     }
 
-    /// How a switch that is off gives a container what a rule misses. Beside it the template cannot have the field again.
-    fn switch_for(&self, rule: &str, built: Span) -> Option<String> {
-        let offer = self.offer(rule, built)?;
-        let key = self.written(offer.span)?;
-        (key.ends_with(": false") && !key.contains('\n')).then_some(offer.message)
+    /// Whether an offer is a switch that is off. Beside it the template cannot have the field again.
+    fn is_switched_off(&self, offer: &Label) -> bool {
+        self.written(offer.span).is_some_and(|key| key.ends_with(": false") && !key.contains('\n'))
     }
 
     /// How to get what a rule misses, where a chart can add it: a field to the same container, or an object.

@@ -11,6 +11,7 @@ use crate::cluster::DEFAULT_GRACE_PERIOD;
 use crate::compose::helm;
 use crate::finding::Edit;
 use crate::report::Diagnostic;
+use crate::yaml::document_at;
 
 /// Rules whose fixes let an old pod wait for a new one.
 const OF_STRATEGIES: &[&str] = &["recreate-downtime", "rollout-drops-all-pods"];
@@ -71,8 +72,11 @@ impl Workshop<'_> {
     /// Whether a new hook would, by a switch, lengthen the gap of `Recreate`, or take the place of the chart's own.
     fn meets_other_branch(&self, edit: &Edit, diagnostic: &Diagnostic) -> bool {
         let place = diagnostic.finding.span;
-        let template = self.sources.get(place.source).filter(|_| self.chart_of(edit).is_some());
-        let Some(object) = template.and_then(|it| document_around(&it.text, place.start)) else { return false };
+        let Some(template) = self.sources.get(place.source).filter(|_| self.chart_of(edit).is_some()) else {
+            return false;
+        };
+        let range = document_at(&template.text, place.start);
+        let object = template.text.get(range.start as usize..range.end as usize).unwrap_or("");
         let layout = self.runs.first().and_then(|run| self.plan.runs.get(*run)).map(|run| &run.layout);
         let mut templates = layout.iter().flat_map(|it| &it.templates).filter_map(|it| self.plan.texts.read(it).ok());
         object.lines().any(|line| line.trim() == "type: Recreate")
@@ -99,11 +103,6 @@ impl Workshop<'_> {
         let has_it = |folder: &&Path| file == folder.join("values.yaml") || file.starts_with(folder.join("templates"));
         file.ancestors().find(has_it).filter(|folder| self.plan.texts.read(&folder.join(CHART)).is_ok())
     }
-}
-
-fn document_around(template: &str, at: u32) -> Option<&str> {
-    let start = template.get(..at as usize)?.rfind("\n---").map_or(0, |before| before + 1);
-    template.get(start..)?.split("\n---").next()
 }
 
 /// The keys of the values without which a template prints a hook of its own: those right above an `else` that has one.
