@@ -8,6 +8,7 @@ use std::sync::{Arc, LazyLock, Mutex, OnceLock, PoisonError};
 use foldhash::HashMap;
 
 use super::called;
+use super::origins::CHART;
 use super::paths::{context_of, name_of, slashes};
 use super::{programs, retired, versions};
 use crate::cluster::{Interpreter, Repositories, Repository, is_dockerfile, is_script};
@@ -23,7 +24,8 @@ pub(super) fn is_for_images(name: &str) -> bool {
 
 /// The repositories that some files are in.
 pub(super) fn repositories(mut files: Vec<PathBuf>) -> Repositories {
-    let makers = files.iter().filter(|file| versions::may_make_cluster(&name_of(file))).cloned().collect();
+    let tells_version = |file: &&PathBuf| file.ends_with(CHART) || versions::may_make_cluster(&name_of(file));
+    let makers = files.iter().filter(tells_version).cloned().collect();
     files.retain(|file| is_for_images(&name_of(file)));
     let build_images = files.iter().any(|file| is_dockerfile(&slashes(file)));
     let all: OnceLock<BTreeMap<PathBuf, Arc<Repository>>> = OnceLock::new();
@@ -67,9 +69,17 @@ pub(super) fn repositories(mut files: Vec<PathBuf>) -> Repositories {
     repositories.with_fillers(|manifest| programs::filler_of(Path::new(manifest))).with_listeners(listens)
 }
 
-/// Who tells the version of an old cluster that one of some files makes, in the repository of a manifest.
+/// Who tells the version of an old cluster that one of some files makes, in the repository of a manifest, or that its chart
+/// is promised for.
 fn old_clusters(files: Vec<PathBuf>) -> impl Fn(&str) -> Option<Version> {
-    let made = |file: &PathBuf| Some((versions::too_old(&read(file)?)?, context_of(file.parent()?)?));
+    let made = |file: &PathBuf| {
+        let folder = file.parent()?;
+        Some(if file.ends_with(CHART) {
+            (versions::promised(&read(&folder.join("README.md"))?)?, folder.to_owned())
+        } else {
+            (versions::too_old(&read(file)?)?, context_of(folder)?)
+        })
+    };
     let all = LazyLock::new(move || files.iter().filter_map(made).collect::<BTreeSet<_>>());
     move |manifest| all.iter().find(|(_, top)| Path::new(manifest).starts_with(top)).map(|(version, _)| *version)
 }

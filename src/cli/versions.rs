@@ -1,4 +1,4 @@
-//! The version of Kubernetes that a repository makes its cluster with.
+//! The version of Kubernetes that a repository makes its cluster with, or that a chart is said to run on.
 
 use crate::cluster::Feature;
 use crate::policy::Version;
@@ -25,7 +25,11 @@ pub(super) fn may_make_cluster(name: &str) -> bool {
     match ending {
         "tf" | "tfvars" => true,
         "sh" => has(&["cluster", "eks", "gke", "k3s"]) && !has(&["e2e", "kind", "test"]),
-        "yaml" | "yml" => matches!(stem, "cluster" | "cluster-config") || stem.starts_with("eks"),
+        "yaml" | "yml" => {
+            matches!(stem, "cluster" | "cluster-config")
+                || stem.starts_with("eks")
+                || stem.contains("cluster-autoscaler")
+        }
         _ => false,
     }
 }
@@ -39,10 +43,25 @@ pub(super) fn too_old(text: &str) -> Option<Version> {
         let (before, rest) = text.split_at_checked(at + key.len())?;
         let line = before.rsplit('\n').next().filter(|line| !line.contains('#'))?;
         let value = if line.starts_with("variable ") { rest.split('}').next()?.split_once("default")?.1 } else { rest };
-        let minor = value.trim_start_matches([' ', '"', '\'', '=', ':', 'v']).strip_prefix("1.")?;
-        Some(Version::new(1, minor.split(|it: char| !it.is_ascii_digit()).next()?.parse().ok()?))
+        with_minor(value.trim_start_matches([' ', '"', '\'', '=', ':', 'v']).strip_prefix("1.")?)
     });
     versions.find(|version| !Feature::NativeSleep.is_in(*version))
+}
+
+/// The oldest version that the README of a chart allows, if that has no `preStop.sleep`: "Kubernetes 1.23+".
+pub(super) fn promised(readme: &str) -> Option<Version> {
+    let versions = readme.split("Kubernetes").skip(1).filter_map(|rest| {
+        let (sign, rest) = rest.split_once("1.").filter(|(sign, _)| sign.chars().all(|it| " :`*>=v".contains(it)))?;
+        let behind = rest.trim_start_matches(|it: char| it.is_ascii_digit() || it == '.');
+        let is_open = sign.contains('>') || ["+", " or later", " or newer"].iter().any(|it| behind.starts_with(it));
+        with_minor(rest).filter(|_| is_open)
+    });
+    versions.min().filter(|version| !Feature::NativeSleep.is_in(*version))
+}
+
+/// The version with the number that a text begins with.
+fn with_minor(text: &str) -> Option<Version> {
+    Some(Version::new(1, text.split(|it: char| !it.is_ascii_digit()).next()?.parse().ok()?))
 }
 
 #[cfg(test)]

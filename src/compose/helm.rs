@@ -38,6 +38,7 @@ pub use absent::{leans_on, only_has_secrets};
 pub use alike::alike;
 pub use appsets::Repository;
 pub use compare::{Difference, Identity, differences};
+pub use expression::values_in;
 pub use helmfile::is_helmfile;
 pub use inline::{Inline, Set};
 pub use keys::first;

@@ -886,6 +886,7 @@ fn a_cluster_that_a_script_or_eksctl_makes_gets_a_hook_that_it_knows() {
     for (maker, hook) in [
         (("create-cluster.sh", "gcloud container clusters create tide --cluster-version 1.29\n"), "{exec:"),
         (("cluster.yaml", "apiVersion: eksctl.io/v1alpha5\nmetadata:\n  version: '1.28'\n"), "{exec:"),
+        (("cluster-autoscaler.yaml", "image: registry.k8s.io/autoscaling/cluster-autoscaler:v1.28.2\n"), "{exec:"),
         (("kind-cluster.sh", "KUBE_VERSION=1.27\n"), "{sleep:"),
     ] {
         let finding = first_finding("missing-prestop-delay", &[("web.yaml", &web), ("service.yaml", SERVICE), maker]);

@@ -330,6 +330,8 @@ fn no_hook_is_written_that_other_values_do_not_go_with() {
     let recreate = "{{- if .Values.paired }}\n  strategy:\n    type: Recreate\n{{- end }}\n  template:";
     for (template, readme, is_fixed) in [
         (web_with(by_values), "", true),
+        (web_with("{{- with .Values.hooks }}\n{{- toYaml . | nindent 8 }}\n{{- end }}"), "", false),
+        (web_with("{{- with .Values.hooks }}\nenv:\n{{- toYaml . | nindent 8 }}\n{{- end }}"), "", true),
         (web_with(by_values), "Needs Kubernetes 1.24 or later.", false),
         (web_with(&by_values.replace("{{- end }}", own)), "", false),
         (web_with(by_values).replacen("  template:", recreate, 1), "", false),
@@ -339,6 +341,21 @@ fn no_hook_is_written_that_other_values_do_not_go_with() {
         write("README.md", readme);
         write("templates/web.yaml", &template);
         assert_eq!(has_fix(&chart, "missing-prestop-delay"), is_fixed, "{readme}{template}");
+    }
+}
+
+#[test]
+fn a_chart_gets_a_hook_for_the_oldest_cluster_that_its_readme_allows() {
+    let Some((chart, write)) = begin_chart("") else { return };
+    write("templates/web.yaml", &web_with(""));
+    for (readme, hook) in [
+        ("- Kubernetes 1.23+", "{exec:"),
+        ("Kubernetes: `>=1.25.0-0`", "{exec:"),
+        ("Kubernetes v1.31 or later", "{sleep:"),
+        ("Kubernetes 1.25 removed PodSecurityPolicy", "{sleep:"),
+    ] {
+        write("README.md", readme);
+        advises(&chart, "missing-prestop-delay", hook);
     }
 }
 

@@ -55,6 +55,11 @@ pub(super) fn parts(expression: &str) -> Vec<Part<'_>> {
     parts
 }
 
+/// The keys of the values that a text names: `.Values.image.tag`.
+pub fn values_in(text: &str) -> impl Iterator<Item = &str> {
+    text.match_indices(".Values.").filter_map(|(at, _)| text.get(at..)?.split([' ', ')', '}', '|']).next())
+}
+
 /// How many bytes the first word has.
 fn word(text: &str) -> usize {
     let bytes = text.as_bytes();

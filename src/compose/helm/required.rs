@@ -1,6 +1,7 @@
 //! Templates that demand a value which only an installation has, such as the tag of an image or a host.
 
 use super::amended::tells;
+use super::expression::values_in;
 use super::template::{Kind, pieces};
 
 const REQUIRED: &str = "required \"";
@@ -19,7 +20,7 @@ pub fn with_placeholders(template: &str, templates: &[String]) -> Option<String>
         let line = template.get(..piece.place.start)?.rsplit('\n').next()?;
         let is_call = (before.is_empty() || before.ends_with([' ', '(', '|'])) && before.matches('"').count() % 2 == 0;
         let is_free = ![line, before, behind].into_iter().any(decides)
-            && key_in(behind).or_else(|| key_in(before)).is_some_and(|key| is_always_required(key, templates));
+            && values_in(behind).chain(values_in(before)).next().is_some_and(|key| is_always_required(key, templates));
         let call = piece.text.start + before.len()..piece.text.end - behind.len();
         let (length, instead) = (call.len(), format!("default \"{}\"", placeholder(message)));
         if is_call && is_free && !message.ends_with('\\') && instead.len() <= length {
@@ -27,11 +28,6 @@ pub fn with_placeholders(template: &str, templates: &[String]) -> Option<String>
         }
     }
     (changed != template).then_some(changed)
-}
-
-/// The first key of the values in an expression: `.Values.image.tag`.
-fn key_in(expression: &str) -> Option<&str> {
-    expression.get(expression.find(".Values.")?..)?.split([' ', ')', '|']).next()
 }
 
 fn is_always_required(key: &str, templates: &[String]) -> bool {

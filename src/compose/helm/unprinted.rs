@@ -5,8 +5,8 @@ use crate::finding::Edit;
 use crate::yaml::indentation;
 
 /// Whether an edit of a template writes where something stands that was not printed this time: an action behind a new
-/// value, or the key of a new field in a condition or in a definition that is included beside it. `all` are the templates
-/// of the chart.
+/// value, or the key of a new field in a condition, in a definition that is included beside it, or in values that are printed
+/// there. `all` are the templates of the chart.
 pub(super) fn meets_unprinted(text: &str, edit: &Edit, all: &[(&str, Vec<Piece>)]) -> bool {
     let (Some(before), Some(behind)) = (text.get(..edit.span.start as usize), text.get(edit.span.end as usize..))
     else {
@@ -24,8 +24,10 @@ pub(super) fn meets_unprinted(text: &str, edit: &Edit, all: &[(&str, Vec<Piece>)
         |line: &str| Some(line.get(column..)?.split_once(':')?.0.to_owned()).filter(|it| !it.starts_with([' ', '-']));
     let is_beside =
         |line: &&str| indentation(line) >= column || line.trim_start().starts_with("{{") || line.trim().is_empty();
-    let beside: Vec<&str> =
-        before.lines().rev().take_while(is_beside).chain(behind.lines().take_while(is_beside)).collect();
+    let mut beside: Vec<&str> = before.lines().rev().take_while(is_beside).collect();
+    beside.reverse();
+    beside.extend(behind.lines().take_while(is_beside));
+    let is_open = prints_any_field(&beside, column);
     let included = included_by(&beside.concat(), all);
     let (before, behind) = (without_actions(before), without_actions(behind));
     let is_written = |line: &&str| !line.trim().is_empty() && !line.trim_start().starts_with('#');
@@ -34,7 +36,25 @@ pub(super) fn meets_unprinted(text: &str, edit: &Edit, all: &[(&str, Vec<Piece>)
     let siblings: Vec<String> =
         above.chain(behind.lines().filter(is_written).take_while(is_inside)).filter_map(key).collect();
     let may_be_refused = |key: &str| OF_ONE_KIND.contains(&key) && may_be_another_kind(text, edit.span.start as usize);
-    new.filter_map(key).any(|key| siblings.contains(&key) || included.contains(&key) || may_be_refused(&key))
+    new.filter_map(key).any(|key| is_open || siblings.contains(&key) || included.contains(&key) || may_be_refused(&key))
+}
+
+/// Whether values are printed as fields of a mapping with some lines, not as the items of a list in the same column.
+fn prints_any_field(lines: &[&str], column: usize) -> bool {
+    let (mut is_in_list, mut is_in_item) = (false, false);
+    lines.iter().any(|line| {
+        let words = line.trim();
+        if words.starts_with("{{") {
+            let by = words.rsplit_once("indent ").and_then(|(_, it)| it.split([' ', ')', '}']).next()?.parse().ok());
+            return !is_in_list && by == Some(column) && words.contains("toYaml");
+        }
+        if !words.is_empty() && !words.starts_with('#') {
+            let is_own = indentation(line) == column;
+            is_in_list = if is_own { words.starts_with('-') || words.ends_with(':') } else { is_in_item };
+            is_in_item = if is_own { words.starts_with('-') } else { is_in_item };
+        }
+        false
+    })
 }
 
 /// Fields that some kinds of workloads have and others do not.

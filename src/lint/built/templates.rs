@@ -4,6 +4,7 @@ use std::cmp::Reverse;
 
 use super::carry::Carrier;
 use crate::cluster::{GRACE, NO_MINIMUM};
+use crate::compose::helm::values_in;
 use crate::compose::places::Piece;
 use crate::compose::{Offer, Remark, SELECTOR};
 use crate::finding::{Finding, Label};
@@ -184,11 +185,6 @@ impl Carrier<'_> {
         let is_on = self.written(offer.place).is_some_and(|key| key.ends_with(": true") && !key.contains('\n'));
         (!is_on).then(|| Label { span: offer.place, message: offer.message.clone() })
     }
-}
-
-/// The keys of values that a line of a template names.
-fn values_in(line: &str) -> impl Iterator<Item = &str> {
-    line.split(".Values.").skip(1).filter_map(|rest| rest.split([' ', ')', '}', '|']).next())
 }
 
 /// The field for which some help has a value that is empty to Helm, and a template another one in its place.

@@ -1,6 +1,6 @@
 //! What a fix meets with values that were not rendered: those of a chart's users, and switches that are off here.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
 use super::Workshop;
@@ -77,8 +77,9 @@ impl Workshop<'_> {
         };
         let range = document_at(&template.text, place.start);
         let object = template.text.get(range.start as usize..range.end as usize).unwrap_or("");
-        let layout = self.runs.first().and_then(|run| self.plan.runs.get(*run)).map(|run| &run.layout);
-        let mut templates = layout.iter().flat_map(|it| &it.templates).filter_map(|it| self.plan.texts.read(it).ok());
+        let runs = self.runs.iter().filter_map(|run| self.plan.runs.get(*run));
+        let files: BTreeSet<_> = runs.flat_map(|run| &run.layout.templates).collect();
+        let mut templates = files.into_iter().filter_map(|file| self.plan.texts.read(file).ok());
         object.lines().any(|line| line.trim() == "type: Recreate")
             || self.replaced_in_values(edit).is_some()
                 && templates.any(|text| keys_before_own_hooks(&text).any(|key| object.contains(key)))
@@ -112,7 +113,6 @@ fn keys_before_own_hooks(template: &str) -> impl Iterator<Item = &str> {
     template.match_indices("else").filter_map(|(at, _)| {
         let (before, after) = template.split_at_checked(at)?;
         after.lines().take(NEAR).find(|line| line.contains("preStop"))?;
-        let key = before.lines().rev().take(NEAR).find_map(|line| line.get(line.find(".Values.")?..))?;
-        key.split([' ', ')', '}', '|']).next()
+        before.lines().rev().take(NEAR).flat_map(helm::values_in).next()
     })
 }
