@@ -81,7 +81,7 @@ fn wrong_types_are_those_that_the_api_server_refuses() {
     );
     check(
         &container("command: sleep 5\nargs: [--port, 80]\nenv: {A: b}\nreadinessProbe: true"),
-        "8:18 `command` is the string \"sleep 5\", but has to be a list / write `command: [\"sh\", \"-c\", \"sleep 5\"]`
+        "8:18 `command` is the string \"sleep 5\", but has to be a list / write `command: [\"sleep\", \"5\"]`
          9:24 an item of `args` is the number 80, but has to be a string / write `- \"80\"`
          10:14 `env` is a mapping, but has to be a list / write each variable as `- name: ...` with `value: ...`
          11:25 `readinessProbe` is the boolean true, but has to be a mapping / write `key: value` lines under it",

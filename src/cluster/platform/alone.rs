@@ -4,7 +4,7 @@
 use super::data::{SELF_CONTAINED, holds};
 use super::image::{Image, is_sidecar};
 use crate::cluster::{Cluster, ContainerRef, WorkloadRef};
-use crate::model::{Container, EnvVar, PodTemplate, Spanned, Storage, Volume};
+use crate::model::{Container, EnvVar, PodTemplate, PortRef, ServicePort, Spanned, Storage, Volume};
 use crate::source::Span;
 
 /// Flags and variables by which controllers elect a leader, as letters alone.
@@ -16,6 +16,9 @@ const NO_ELECTION: &str = "disableleaderelection";
 /// Redis, Vault, Solr, Cassandra, Kafka, Memcached, MongoDB and ActiveMQ.
 const OF_STORES: &[i64] =
     &[2181, 1433, 1883, 3306, 4222, 5432, 5672, 5984, 6379, 8200, 8983, 9042, 9092, 11211, 27017, 61616];
+
+/// What is said of such a port.
+const LISTENS_AS_STORE: &str = "a server that listens here mostly has data of its own";
 
 /// What their ports are called, whatever their numbers.
 const PORTS_OF_STORES: &[&str] = &["amqp", "memcached", "mongodb", "mqtt", "mysql", "postgres", "postgresql", "redis"];
@@ -122,7 +125,7 @@ impl Cluster<'_> {
             self.services_of(workload).next().map(|_| (shared.place(), "its port on the node belongs to one pod"))
         };
         let controller = || {
-            let manager = self.containers(workload).find(|container| is_manager(container.container))?;
+            let manager = self.containers(workload).find(|it| is_manager(it.container) || is_operator(*it))?;
             self.election_of(workload).is_none().then(|| (manager.title(), "nothing says that it elects a leader"))
         };
         let clock = || {
@@ -176,7 +179,16 @@ impl Cluster<'_> {
             let mut variables = self.containers(workload).flat_map(|container| self.mapped_variables(container));
             variables.find(|(.., value)| is_embedded(value)).map(|(place, ..)| (place, OWN_DATABASE))
         };
-        self.containers(workload).find_map(state_in).or_else(mapped)
+        let called = || Some((self.undeclared_port_of_store(workload)?, LISTENS_AS_STORE));
+        self.containers(workload).find_map(state_in).or_else(mapped).or_else(called)
+    }
+
+    /// Where a Service calls the port of a store in pods that declare none.
+    fn undeclared_port_of_store(&self, workload: WorkloadRef<'_>) -> Option<Span> {
+        self.containers(workload).all(|it| it.ports.is_empty() && !is_in_front(it.container)).then_some(())?;
+        let is_of_store = |port: &&ServicePort| matches!(port.target_port(), Some(PortRef::Number(number)) if OF_STORES.contains(&number));
+        let mut own = self.services_of(workload).filter(|it| self.workloads_of_service(*it).nth(1).is_none());
+        own.find_map(|service| Some(service.ports.iter().find(is_of_store)?.place.place()))
     }
 }
 
@@ -222,6 +234,12 @@ fn elects(name: &str, value: &str) -> Option<bool> {
 /// Whether a container's program is called as kubebuilder calls those that it makes, and builds without a shell.
 pub(in crate::cluster) fn is_manager(container: &Container) -> bool {
     container.words().next().flatten().is_some_and(|program| program.rsplit('/').next() == Some("manager"))
+}
+
+/// Whether a container runs an operator, by its image and its workload: a webhook beside it often has the same image.
+fn is_operator(container: ContainerRef<'_>) -> bool {
+    container.workload.object.name().ends_with("operator")
+        && container.image().is_some_and(|image| Image::parse(image).name.ends_with("operator"))
 }
 
 /// Where a container runs a `manager` that was made by kubebuilder, whose flag for an election is off by default, and that
@@ -312,7 +330,7 @@ fn state_in(container: ContainerRef<'_>) -> Option<(Span, &'static str)> {
         let is_called_so = port.name.known().is_some_and(|name| PORTS_OF_STORES.contains(&name.as_str()));
         is_called_so || port.port.known().is_some_and(|port| OF_STORES.contains(port)) && !is_other
     })?;
-    (!is_in_front(own)).then_some((port.span, "a server that listens here mostly has data of its own"))
+    (!is_in_front(own)).then_some((port.span, LISTENS_AS_STORE))
 }
 
 /// Whether a container takes the requests for another server.

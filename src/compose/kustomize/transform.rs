@@ -299,6 +299,10 @@ fn second_namespace(spare: &Object<'_>, kept: &Object<'_>, namespace: &Node<'_>,
     let problem = refused(namespace.place, format!("`namespace` makes two objects one: {}", spare.title()));
     let before = |object: &Object<'_>| object.earlier().last().map_or_else(String::new, |name| name.name.to_string());
     let place = spare.root.get("kind").map(|kind| (kind.place, "leave this one out".to_owned()));
+    let labels = spare.root.at(&["metadata", "labels"]).map_or(&[][..], Node::entries);
+    let has_more = labels.iter().any(|label| {
+        kept.root.at(&["metadata", "labels", &label.key]).is_none_or(|other| !other.is_same(&label.value))
+    });
     let (spare, kept) = (before(spare), before(kept));
     let is_in_spare = |object: &Object<'_>| object.earlier().last().is_some_and(|name| *name.namespace == *spare);
     let namespaces = all.iter().filter(|object| object.kind() == "Namespace").count();
@@ -308,10 +312,21 @@ fn second_namespace(spare: &Object<'_>, kept: &Object<'_>, namespace: &Node<'_>,
         format!(
             "put Namespace `{spare}`, and what is in it, into a kustomization of its own: this line moves all of it"
         )
+    } else if namespace.as_str() != Some(&spare) && all.iter().any(|it| selects_namespace(&it.root, &spare)) {
+        format!("put Namespace `{spare}` into a kustomization of its own: a `namespaceSelector` here asks for it")
     } else {
-        format!("leave out Namespace `{spare}`: this line gives Namespace `{kept}` its name")
+        // A mesh, Pod Security and policies go by them.
+        let labels = if has_more { "; give that one its labels by a patch" } else { "" };
+        format!("leave out Namespace `{spare}`: this line gives Namespace `{kept}` its name{labels}")
     };
     help(Problem { related: place.filter(|_| namespaces <= 2), ..problem }, step)
+}
+
+/// Whether a selector anywhere in a value asks for a namespace by its name.
+fn selects_namespace(node: &Node<'_>, name: &str) -> bool {
+    let labels = node.at(&["namespaceSelector", "matchLabels"]).map_or(&[][..], Node::entries);
+    labels.iter().any(|label| label.value.as_str() == Some(name))
+        || node.entries().iter().map(|entry| &entry.value).chain(node.items()).any(|it| selects_namespace(it, name))
 }
 
 fn set_labels<'s>(state: &mut State<'s>, pairs: Option<&Node<'s>>, reach: Reach, own: &[Spec<'s>]) {

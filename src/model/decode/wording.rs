@@ -140,14 +140,7 @@ pub(super) fn quotes<'t>(values: impl Iterator<Item = Node<'t>>) -> String {
 
 pub(super) fn collection(at: At<'_>, due: &str) -> Wording {
     match (due, at.name, at.node.value()) {
-        ("a list", "command", yaml::Value::Str(text)) if is_simple(text) && text.contains(' ') => {
-            let value = Value::words(["sh", "-c", text]);
-            // The image may have no shell.
-            Wording { guessed: true, ..Wording::of(at, &format!("[\"sh\", \"-c\", \"{text}\"]"), value) }
-        }
-        ("a list", "command" | "args", yaml::Value::Str(text)) if is_simple(text) => {
-            Wording::of(at, &format!("[\"{text}\"]"), Value::words([text]))
-        }
+        ("a list", "command" | "args", yaml::Value::Str(text)) => command_line(at, text),
         // That of a Service behind an Ingress; every other port is a number or a name by itself.
         ("a mapping", "port", yaml::Value::Int(number)) => {
             Wording::of(at, &format!("{{number: {number}}}"), Value::map([("number", number.into())]))
@@ -165,6 +158,28 @@ pub(super) fn collection(at: At<'_>, due: &str) -> Wording {
         ("a list", ..) => Wording::only("begin each item with `- `"),
         (_, _, yaml::Value::Sequence) => Wording::only("write `key: value` lines without `- `"),
         _ => Wording::only("write `key: value` lines under it"),
+    }
+}
+
+/// A list in place of a command or its arguments in one string. Nothing splits an item, and `sh -c` hands on no `args`.
+fn command_line(at: At<'_>, text: &str) -> Wording {
+    const OF_SHELLS: &[&str] = &[".", "cd", "exec", "exit", "export", "kill", "source"];
+    let words: Vec<&str> = text.split_whitespace().collect();
+    let list = |words: &[&str], guessed| {
+        let written = format!("[\"{}\"]", words.join("\", \""));
+        Wording { guessed, ..Wording::of(at, &written, Value::words(words.iter().copied())) }
+    };
+    let is_plain = text.chars().all(|it| it.is_alphanumeric() || " +,-./:=@_".contains(it));
+    // Where a script in it ends is not known, nor what was lost of a list.
+    let is_unclear = !is_simple(text) || text.starts_with('[') || text.contains(", ") || words.contains(&"-c");
+    match (at.name, words.as_slice()) {
+        (_, [_]) if !is_unclear => list(&words, false),
+        ("args", [flag, ..]) if !is_unclear && is_plain && flag.starts_with("--") => list(&words, true),
+        ("command", [first, ..]) if !is_unclear && !first.starts_with('-') => {
+            let needs_shell = !is_plain || first.contains('=') || OF_SHELLS.contains(first);
+            if needs_shell { list(&["sh", "-c", text], true) } else { list(&words, true) }
+        }
+        _ => Wording::only("write an item for each argument; a script behind `-c` is one"),
     }
 }
 
