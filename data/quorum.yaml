@@ -41,6 +41,7 @@
     variables: [CONSUL_LOCAL_CONFIG]
     says: ['"server":true', 'server=true']
   without: [-server=false, -non-voting-server, -read-replica]
+  group: [-retry-join, --retry-join]
   source: https://developer.hashicorp.com/consul/docs/architecture/consensus
 
 - name: Vault
@@ -83,13 +84,13 @@
 - name: Elasticsearch
   images: [elasticsearch, elasticsearch-oss, elasticsearch-wolfi]
   role:
-    settings: [node.roles, -Enode.roles, ELASTICSEARCH_NODE_ROLES, ES_SETTING_NODE_ROLES, node.master, -Enode.master]
+    settings: [node.roles, -Enode.roles, ELASTICSEARCH_NODE_ROLES, ES_SETTING_NODE_ROLES, node.master, -Enode.master, NODE_MASTER]
     voting: [master, "true"]
     default: true
     files: [elasticsearch.yml, elasticsearch/config, etc/elasticsearch]
   without: [discovery.type=single-node, -Ediscovery.type=single-node, ES_SETTING_DISCOVERY_TYPE=single-node]
   group: [cluster.name, -Ecluster.name, ELASTICSEARCH_CLUSTER_NAME, ES_SETTING_CLUSTER_NAME]
-  names: [data, ingest, client, coordinating, hot, warm, cold, frozen, ml, transform]
+  names: [data, ingest, client, coordinating, coordinator, hot, warm, cold, frozen, ml, transform]
   source: https://www.elastic.co/guide/en/elasticsearch/reference/8.15/modules-discovery-quorums.html
 
 - name: OpenSearch
@@ -101,7 +102,7 @@
     files: [opensearch.yml, opensearch/config, etc/opensearch]
   without: [discovery.type=single-node]
   group: [cluster.name, -Ecluster.name, OPENSEARCH_CLUSTER_NAME]
-  names: [data, ingest, client, coordinating, hot, warm, cold, ml, search]
+  names: [data, ingest, client, coordinating, coordinator, hot, warm, cold, ml, search]
   source: https://docs.opensearch.org/docs/latest/tuning-your-cluster/
 
 - name: NATS

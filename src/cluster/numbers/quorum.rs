@@ -12,8 +12,15 @@ use crate::cluster::{Cluster, WorkloadRef};
 use crate::source::Span;
 
 /// How the flags and variables end that list the members of a group.
-const LISTS: &[&str] =
-    &["--initial-cluster", "--join", "ETCD_INITIAL_CLUSTER", "QUORUM_VOTERS", "ZOO_SERVERS", "initial_master_nodes"];
+const LISTS: &[&str] = &[
+    "--initial-cluster",
+    "--join",
+    "ETCD_INITIAL_CLUSTER",
+    "QUORUM_VOTERS",
+    "ZOOKEEPER_SERVERS",
+    "ZOO_SERVERS",
+    "initial_master_nodes",
+];
 
 /// How bad an even number of members is.
 #[derive(Copy, Clone, Debug, Default, PartialEq, Eq, Deserialize)]
@@ -123,6 +130,8 @@ impl Cluster<'_> {
         let is_arbiter = |other: WorkloadRef<'_>| {
             other.id != workload.id
                 && other.is_arbiter()
+                && !self.containers(other).any(|it| member.is_apart_from(&self.settings_of(it)))
+                && !self.is_called_after_another(other, workload)
                 && (has_part(other.object.name(), "garbd")
                     || images(other).iter().any(|it| images(workload).contains(it)))
         };
@@ -135,15 +144,22 @@ impl Cluster<'_> {
         ))
     }
 
+    /// Whether the name of an arbiter is that of another workload than this one, with one more word.
+    fn is_called_after_another(&self, arbiter: WorkloadRef<'_>, workload: WorkloadRef<'_>) -> bool {
+        let stem = arbiter.object.name().rsplit_once('-').map_or("", |(stem, _)| stem);
+        stem != workload.object.name()
+            && self.neighbours_of(arbiter.object).any(|it| it.object.name() == stem && self.member_of(it).is_some())
+    }
+
     /// Whether the pods of a workload are only a part of their group: one for each zone, or for each cluster.
     fn has_members_elsewhere(&self, member: &Member<'_>, own: i64) -> bool {
         let workload = member.container.workload;
         let name = workload.object.name();
-        let lists_others = |word: &String| {
-            let list = word.split_once('=').filter(|(key, _)| LISTS.iter().any(|end| key.ends_with(end)));
-            let members = || list.iter().flat_map(|(_, all)| all.split([',', ' ', '\n'])).filter(|it| !it.is_empty());
-            members().zip(1..).any(|(_, number)| number > own)
-                && members().any(|it| !it.contains(name) && !it.contains('$'))
+        let lists_others = |settings: Vec<String>| {
+            let joined = settings.iter().filter_map(|word| word.split_once('='));
+            let apart = settings.iter().zip(settings.iter().skip(1)).map(|(flag, value)| (&**flag, &**value));
+            let mut lists = joined.chain(apart).filter(|(key, _)| LISTS.iter().any(|end| key.ends_with(end)));
+            lists.any(|(_, list)| has_others(list, name, own))
         };
         let is_fellow = |other: WorkloadRef<'_>| {
             let has_same_service =
@@ -151,7 +167,8 @@ impl Cluster<'_> {
             other.object.name() != name
                 && self.member_of(other).is_some_and(|fellow| has_same_service || member.is_grouped_with(&fellow))
         };
-        self.containers(workload).any(|it| self.settings_of(it).iter().any(lists_others))
+        self.containers(workload).any(|it| lists_others(self.settings_of(it)))
+            || member.follows_another()
             || self.neighbours_of(workload.object).any(is_fellow)
     }
 }
@@ -163,6 +180,18 @@ impl WorkloadRef<'_> {
             .iter()
             .any(|part| has_part(self.object.name(), part))
     }
+}
+
+/// Whether a list has more members than a workload has pods, and not just those that more replicas would add: other names, or
+/// its first pod's in several domains.
+fn has_others(list: &str, workload: &str, pods: i64) -> bool {
+    let members = || list.split([',', ';', ' ', '\n']).filter(|it| !it.is_empty());
+    let stem = format!("{workload}-");
+    let is_own = |member: &str| {
+        member.contains('$') || member.split(&stem).skip(1).any(|rest| rest.starts_with(|it: char| it.is_ascii_digit()))
+    };
+    members().zip(1..).any(|(_, number)| number > pods)
+        && (!members().all(is_own) || members().filter(|it| names_pod(it, &format!("{stem}0"))).nth(1).is_some())
 }
 
 /// Whether a text has a pod's name in it, and not as a part of a longer one.

@@ -166,17 +166,32 @@ impl Member<'_> {
     pub(super) fn is_grouped_with(&self, other: &Member<'_>) -> bool {
         let [own, theirs] = [self.container, other.container].map(|it| it.workload.object.name().rsplit_once('-'));
         let ends = own.zip(theirs).filter(|(own, theirs)| own.0 == theirs.0).map(|(own, theirs)| [own.1, theirs.1]);
-        let are_halves = ends.is_some_and(|ends| ends.iter().all(|end| HALVES.contains(end)));
+        let are_halves = ends.is_some_and(|ends| ends.iter().all(|end| HALVES.contains(end)))
+            || theirs == Some((self.container.workload.object.name(), "sentinel"));
         // MongoDB's manual calls every replica set so.
         let are_alike = |(own, theirs)| own == theirs && (own != "rs0" || ends.is_some());
         self.system.name == other.system.name && self.group().zip(other.group()).map_or(are_halves, are_alike)
     }
 
+    /// Whether some settings name another group than its own do.
+    pub(super) fn is_apart_from(&self, settings: &[String]) -> bool {
+        self.group().zip(self.group_in(settings)).is_some_and(|(own, theirs)| own != theirs)
+    }
+
+    /// Whether all pods of its workload are told to join a member that is none of them.
+    pub(super) fn follows_another(&self) -> bool {
+        self.settings.iter().any(|word| word == "MONGODB_REPLICA_SET_MODE=secondary")
+    }
+
     /// What its group is called.
     fn group(&self) -> Option<&str> {
-        let at = self.settings.iter().position(|word| self.system.group.iter().any(|name| says(word, name)))?;
-        let joined = self.settings.get(at)?.split_once('=').map(|(_, value)| value);
-        joined.or_else(|| self.settings.get(at + 1).map(String::as_str)).filter(|name| !name.is_empty())
+        self.group_in(&self.settings)
+    }
+
+    fn group_in<'s>(&self, settings: &'s [String]) -> Option<&'s str> {
+        let at = settings.iter().position(|word| self.system.group.iter().any(|name| says(word, name)))?;
+        let joined = settings.get(at)?.split_once('=').map(|(_, value)| value);
+        joined.or_else(|| settings.get(at + 1).map(String::as_str)).filter(|name| !name.is_empty())
     }
 }
 
