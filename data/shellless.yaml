@@ -20,6 +20,7 @@
 - {image: "envoyproxy/envoy", lacks: [wget, curl], source: "https://github.com/envoyproxy/envoy/blob/main/distribution/docker/Dockerfile-envoy"}
 - {image: "registry.k8s.io/coredns/*", source: "https://github.com/coredns/coredns/blob/master/Dockerfile"}
 - {image: "coredns/coredns", source: "https://github.com/coredns/coredns/blob/master/Dockerfile"}
+- {image: "kubernetesui/dashboard-*", source: "https://github.com/kubernetes/dashboard/tree/master/modules"}
 - {image: "registry.k8s.io/pause", source: "https://github.com/kubernetes/kubernetes/blob/master/build/pause/Dockerfile"}
 - {image: "registry.k8s.io/kube-apiserver", since: "1.19", source: "https://github.com/kubernetes/kubernetes/blob/v1.19.0/CHANGELOG/CHANGELOG-1.19.md"}
 - {image: "registry.k8s.io/kube-controller-manager", since: "1.19", source: "https://github.com/kubernetes/kubernetes/blob/v1.19.0/CHANGELOG/CHANGELOG-1.19.md"}

@@ -17,7 +17,7 @@
 # apart       settings with which, above 1, each server takes a folder of its own there
 # by_host     variables without which the official image calls the folder after its host, which is the pod
 #             Source: docker-library/docs, `rabbitmq/content.md`, "Running the daemon"
-# without     none of these may be among the words of the command: other programs of the image, and modes without a folder
+# without     none of these may be among the words of the command, or be set in `env`: other programs of the image, and modes without a folder
 # waits       whether a second one runs on for half a minute or more while it waits for the lock of the first. Those that end at
 #             once may never be seen running.
 # expendable  whether many run it without a volume, and get along with the loss
@@ -103,6 +103,7 @@
 
 - name: Elasticsearch
   images: [elasticsearch]
+  without: ["node.roles=[]"]
   servers: [elasticsearch]
   folders: [/usr/share/elasticsearch/data, /bitnami/elasticsearch]
   variables: [path.data]
@@ -111,6 +112,7 @@
 
 - name: OpenSearch
   images: [opensearch]
+  without: ["node.roles=[]"]
   servers: [opensearch]
   folders: [/usr/share/opensearch/data, /bitnami/opensearch]
   variables: [path.data]
@@ -128,7 +130,8 @@
   images: [influxdb]
   servers: [influxd, influxdb3]
   folders: [/var/lib/influxdb, /var/lib/influxdb2, /bitnami/influxdb]
-  without: [influx, s3, google, azure, --object-store=s3, --object-store=google, --object-store=azure]
+  without: [influx, s3, google, azure, --object-store=s3, --object-store=google, --object-store=azure,
+    INFLUXDB3_OBJECT_STORE=s3, INFLUXDB3_OBJECT_STORE=google, INFLUXDB3_OBJECT_STORE=azure]
   source: https://github.com/influxdata/influxdb/issues/24320
 
 - name: Neo4j
@@ -149,7 +152,7 @@
   variables: [ETCD_DATA_DIR]
   flags: [--data-dir]
   waits: true
-  without: [etcdctl, etcdutl]
+  without: [etcdctl, etcdutl, gateway, grpc-proxy]
   source: https://github.com/etcd-io/etcd/issues/6750
 
 - name: Kafka
@@ -157,6 +160,7 @@
   servers: [kafka-server-start, kafka-server-start.sh, run]
   folders: [/var/lib/kafka, /bitnami/kafka]
   variables: [KAFKA_LOG_DIRS, KAFKA_CFG_LOG_DIRS]
+  without: [connect-distributed, connect-distributed.sh, connect-mirror-maker.sh]
   partner: {name: ZooKeeper, variable: ZOOKEEPER_CONNECT}
   source: https://github.com/getsentry/self-hosted/issues/1655
 
@@ -246,7 +250,8 @@
 - name: Cassandra
   images: [cassandra]
   servers: [cassandra]
-  folders: [/var/lib/cassandra]
+  folders: [/var/lib/cassandra, /bitnami/cassandra]
+  bitnami: [/bitnami/cassandra]
   without: [cqlsh, nodetool]
   source: https://github.com/docker-library/docs/blob/005e14928067297469820349a57c116266e174d5/cassandra/content.md
 

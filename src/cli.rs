@@ -205,7 +205,9 @@ fn check(options: &Check) -> Result<Exit, Failure> {
         if shows_fixes {
             crate::fix::prepare_with(&mut report, join);
         }
-        if options.unsafe_fixes && (options.fix || options.diff) {
+        if (options.fix || options.diff)
+            && (options.unsafe_fixes || report.diagnostics.iter().any(crate::fix::wakes_a_hook))
+        {
             // This takes as long as the whole run, so that a report does without.
             lint::try_fixes(&mut report, &mut files, &settings, &|files, settings| {
                 let worlds = Worlds::new(files.iter().copied(), surroundings(), join);

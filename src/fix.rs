@@ -23,7 +23,7 @@ pub use apply::{Round, round};
 pub(crate) use rounds::repeat;
 pub use rounds::{FixedFile, Outcome, in_rounds};
 #[cfg(feature = "cli")]
-pub(crate) use trial::{needs_trial, withdraw};
+pub(crate) use trial::{needs_trial, wakes_a_hook, withdraw};
 
 use std::borrow::Cow;
 use std::ops::Range;

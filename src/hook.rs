@@ -24,7 +24,7 @@ use std::time::Duration;
 pub use describe::behind_delay;
 pub use dockerfile::{Call, Dockerfile, copied, dockerfile};
 pub use entrypoint::{Entrypoint, Frame, Pid1, entrypoint, entrypoint_in};
-pub use plain::split_words;
+pub use plain::{join_words, split_words};
 pub(crate) use wrappers::without_version;
 
 use effect::{Effect, Status};

@@ -98,6 +98,7 @@ impl Args for Targets {
             .arg(
                 Arg::new(FORMAT)
                     .long(FORMAT)
+                    .alias("format")
                     .value_name("FORMAT")
                     .action(ArgAction::Append)
                     .value_parser(format_parser())

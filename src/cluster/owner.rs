@@ -37,6 +37,8 @@ pub(super) struct Owner {
     pub(super) has_flux_variables: bool,
     /// How Argo CD is told to apply the folders of the project.
     pub(super) syncs: Vec<ArgoSync>,
+    /// Whether a chart makes further applications, which apply on the server.
+    pub(super) may_sync_on_server: bool,
 }
 
 impl Cluster<'_> {
@@ -44,6 +46,11 @@ impl Cluster<'_> {
     pub(crate) fn know_gpus(&mut self, slicer: Option<String>, has_pool: bool) {
         self.owner.has_gpu_pool = has_pool;
         self.owner.gpu_slicer = slicer;
+    }
+
+    /// Says whether the values of a chart have Argo CD apply on the server.
+    pub(crate) fn know_syncs_in_values(&mut self, on_server: bool) {
+        self.owner.may_sync_on_server = on_server;
     }
 
     /// Learns from all that is written in a project, and from the names of what Helm installs, what its owner asks for.

@@ -12,10 +12,17 @@ use crate::source::Sources;
 /// What all rules find in the files with some other texts.
 pub(crate) type Tried<'t> = &'t dyn Fn(&Texts) -> Vec<Diagnostic>;
 
+/// Whether a finding has a fix that lets a hook run, which may then take too long.
+pub(crate) fn wakes_a_hook(diagnostic: &Diagnostic) -> bool {
+    const RULES: &[&str] = &["prestop-sh-c-split", "prestop-shell-syntax-without-shell", "prestop-unexpanded-variable"];
+    diagnostic.finding.fix.is_some() && RULES.contains(&diagnostic.rule.id)
+}
+
 /// Whether a fix may bring an error: not one that is safe wherever it is made, nor one without which nobody can tell.
 pub(crate) fn needs_trial(diagnostic: &Diagnostic) -> bool {
     let fix = diagnostic.finding.fix.as_ref().filter(|fix| !fix.edits.is_empty());
-    fix.is_some_and(|fix| fix.applicability == Applicability::Unsafe) && !reveals(diagnostic.rule)
+    fix.is_some_and(|fix| fix.applicability == Applicability::Unsafe || wakes_a_hook(diagnostic))
+        && !reveals(diagnostic.rule)
 }
 
 /// Takes back the fixes of findings that bring an error. Others are known to be there, too, but are kept quiet.

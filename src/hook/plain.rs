@@ -66,12 +66,29 @@ pub(super) fn mistake(command: &[&str]) -> Option<Ineffective> {
         }
         let joined = matches!(basename(program), "sleep" | "nginx" | "kill" | "pkill")
             && (["&&", ";", "|", "`"].iter().any(|operator| word.contains(operator)) || substitutes(word));
-        if joined || OPERATORS.contains(word) {
+        // A script that reads no arguments runs as it would, but for where its output goes.
+        let is_lost = word.contains('>') && program.rsplit('.').next() == Some("sh");
+        if joined || OPERATORS.contains(word) && !is_lost {
             return Some(Ineffective::ShellSyntaxWithoutShell { word: (*word).to_owned() });
         }
     }
     let reference = command.iter().find_map(|word| reference(word))?;
     Some(Ineffective::UnexpandedVariable { reference, in_shell: false })
+}
+
+/// The words of a command as a script. The value of an option and an address stay one word each; anything else may be a piece
+/// of the script.
+pub fn join_words(command: &[&str]) -> String {
+    let written = |(before, word): (&&str, &&str)| {
+        let is_value = *before == "-c" || before.starts_with('-') && !word.contains([';', '&', '|', '>']);
+        let falls_apart = if word.contains([' ', '"']) { is_value } else { word.contains("://") && word.contains('&') };
+        match (falls_apart && !word.starts_with(['"', '\'', '-']), word.contains(['$', '\''])) {
+            (false, _) => (*word).to_owned(),
+            (true, false) => format!("'{word}'"),
+            (true, true) => format!("\"{}\"", word.replace('"', "\\\"")),
+        }
+    };
+    std::iter::once(&"").chain(command).zip(command).map(written).collect::<Vec<_>>().join(" ")
 }
 
 /// The words that were meant where the first one holds several, and a shell would do nothing but split it; also where

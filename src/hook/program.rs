@@ -93,7 +93,8 @@ impl Machine<'_, '_> {
         }
         let asks = match name {
             "kill" => arguments.contains(&"-0"),
-            "pgrep" | "pidof" => true,
+            // Its children may well end.
+            "pgrep" | "pidof" => !arguments.contains(&"-P"),
             "ps" => arguments.first() == Some(&"-p"),
             _ => false,
         };

@@ -141,6 +141,9 @@ const WHOLE: &[&str] = &[
     "v",
 ];
 
+/// The words in variables for a pod's own address: `$MY_POD_IP`, `$(hostname -i)`.
+const OF_OWN_HOST: &[&str] = &["", "addr", "address", "f", "host", "hostname", "i", "ip", "local", "my", "name", "pod"];
+
 /// `kong quit` waits this long for requests in flight: https://docs.konghq.com/gateway/latest/reference/cli/
 const KONG_QUIT_TIMEOUT: Duration = Duration::from_secs(10);
 
@@ -320,7 +323,9 @@ fn is_stop_address(word: &str) -> bool {
     let Some((host, path)) = rest.split_once('/') else { return false };
     let host = host.rsplit('@').next().unwrap_or(host);
     let local = ["localhost", "127.", "[::1]", "0.0.0.0", "0:"].iter().any(|name| host.starts_with(name));
-    (local || host.contains('$')) && is_stop_path(path)
+    let mut words = host.split([':', '.']).next().unwrap_or(host).split(|it: char| !it.is_ascii_alphabetic());
+    (local || host.contains('$') && words.all(|word| OF_OWN_HOST.contains(&word.to_ascii_lowercase().as_str())))
+        && is_stop_path(path)
 }
 
 fn is_stop_path(path: &str) -> bool {

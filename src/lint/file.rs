@@ -39,6 +39,8 @@ pub struct File {
     pub(super) slices_gpus: bool,
     /// Whether it has Karpenter make nodes with GPUs.
     pub(super) has_gpu_pool: bool,
+    /// Whether it has values with which a chart tells Argo CD to apply on the server.
+    pub(super) syncs_on_server: bool,
     /// Whether it has a policy that makes budgets.
     pub(super) makes_budgets: bool,
     /// The charts that Flux or k3s is to release.
@@ -126,6 +128,7 @@ fn read_text(id: SourceId, source: Source, text: &str, join: Join<'_>) -> (File,
     }
     file.slices_gpus = classify::slices_gpus(text);
     file.has_gpu_pool = file.objects.iter().any(|object| object.kind.value == "NodePool") && text.contains(".com/gpu");
+    file.syncs_on_server = file.source.path.contains("values") && classify::syncs_on_server(text);
     file.makes_budgets = file.objects.iter().any(|object| object.kind.ends_with("Policy")) && makes_budgets(text);
     file.note_outdated(text);
     file.trouble = file.trouble.map(|(offset, reason)| (line_of(text, offset), reason));
@@ -189,6 +192,7 @@ impl File {
             is_generated: false,
             slices_gpus: false,
             has_gpu_pool: false,
+            syncs_on_server: false,
             makes_budgets: false,
             releases: Vec::new(),
             oldest: None,

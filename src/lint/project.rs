@@ -154,6 +154,7 @@ impl<'f> Project<'f> {
         cluster.know_gpus(slicer.cloned(), all.clone().any(|file| file.has_gpu_pool));
         let makers = all.clone().filter(|file| file.makes_budgets && Purpose::of(&file.source) < Purpose::Aside);
         cluster.know_budget_maker(makers.map(|file| &file.source.path).min().cloned());
+        cluster.know_syncs_in_values(all.clone().any(|file| file.syncs_on_server));
         cluster.know_owner(all.flat_map(|file| &file.objects), releases, join);
         if let Some(worlds) = worlds.filter(|worlds| worlds.has_left_over()) {
             let folder = |id: SourceId| by_id.get(id.0 as usize)?.map(|file| folder_of(file.source.location()));

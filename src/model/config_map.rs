@@ -67,9 +67,12 @@ const WORDS: &[&str] = &[
     "sqlite",
     "jdbc:h2:",
     "LEADER_ELECT",
+    // Where PostgreSQL keeps its data.
+    "PGDATA",
 ];
 
-/// Whether a ConfigMap's text may tell a program how to stop, who votes with it, or that it is alone. Others are not read.
+/// Whether a ConfigMap's text may tell a program how to stop, who votes with it, where its data are, or that it is
+/// alone. Others are not read.
 pub fn tells_stop_time(text: &str) -> bool {
     static FINDERS: LazyLock<Vec<Finder<'_>>> = LazyLock::new(|| WORDS.iter().map(Finder::new).collect());
     FINDERS.iter().any(|word| word.find(text.as_bytes()).is_some())

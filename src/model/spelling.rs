@@ -12,6 +12,8 @@ use crate::yaml::{Node, Value};
 pub(super) enum Advice {
     /// To write this name.
     Write(&'static str),
+    /// To write this name, which says the opposite.
+    Invert(&'static str),
     /// To move it to this place, where it is a field of this mapping.
     Move(String, (&'static Mapping, &'static str)),
     /// To part the key from the dash before it.
@@ -36,7 +38,7 @@ impl Advice {
             }
             Self::Remove(_) => Some(Repair::risky(format!("remove `{key}`")).remove(mapping, &[key])),
             Self::Drop(_) => Some(Repair::safe(format!("remove `{key}`")).remove(mapping, &[key])),
-            Self::Move(..) | Self::Part | Self::Replace(_) => None,
+            Self::Move(..) | Self::Part | Self::Replace(_) | Self::Invert(_) => None,
         }
     }
 
@@ -44,7 +46,7 @@ impl Advice {
     pub(super) fn name(&self) -> Option<&'static str> {
         match self {
             Self::Write(name) | Self::Move(_, (_, name)) => Some(name),
-            Self::Part | Self::Remove(_) | Self::Drop(_) | Self::Replace(_) => None,
+            Self::Part | Self::Remove(_) | Self::Drop(_) | Self::Replace(_) | Self::Invert(_) => None,
         }
     }
 
@@ -54,7 +56,7 @@ impl Advice {
             Self::Write(name) => is_default(mapping, name, value),
             Self::Move(_, (home, name)) => is_default(home, name, value),
             Self::Drop(_) => true,
-            Self::Part | Self::Remove(_) | Self::Replace(_) => false,
+            Self::Part | Self::Remove(_) | Self::Replace(_) | Self::Invert(_) => false,
         }
     }
 }
@@ -63,6 +65,7 @@ impl fmt::Display for Advice {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Write(name) => write!(f, "write `{name}`"),
+            Self::Invert(name) => write!(f, "write `{name}`, with the opposite value"),
             Self::Move(place, _) => write!(f, "move it to {place}"),
             Self::Part => f.write_str("put a blank behind the dash, or remove it"),
             Self::Remove(why) | Self::Drop(why) => write!(f, "remove it: {why}"),
@@ -148,7 +151,15 @@ pub(super) fn advice(key: &str, mapping: &'static Mapping, above: Option<(&'stat
             None => {}
         }
     }
-    nearest(key, mapping.legal).or_else(|| reworded(key, mapping.legal)).map(Advice::Write)
+    let near = nearest(key, mapping.legal).or_else(|| reworded(key, mapping.legal));
+    near.map(|name| if are_opposites(key, name) { Advice::Invert(name) } else { Advice::Write(name) })
+}
+
+/// Whether a key says the opposite of a name that it resembles: `runAsRoot`, `unprivileged`.
+fn are_opposites(key: &str, name: &str) -> bool {
+    let (key, name) = (key.to_ascii_lowercase(), name.to_ascii_lowercase());
+    name.replace("non", "") == key
+        || key.strip_suffix(&name).is_some_and(|start| ["disable", "no", "non", "un"].contains(&start))
 }
 
 /// Whether a key is a name in another style, such as `readiness_probe`.

@@ -42,7 +42,13 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         .because(strategy, format!("{} more, 0 fewer during an update", numbers.surge))
         .help(cluster.apart_advice(workload, numbers.replicas))
         .about(workload.subject());
+        let mut labels = term.selector.iter().flat_map(|selector| &selector.labels.entries);
+        let is_fixed = |key: &str| workload.selector.as_ref().is_some_and(|it| it.labels.get(key).is_some());
         out.push(match topology {
+            // Only an update within one version waits.
+            _ if labels.any(|it| it.key.ends_with("/version") && !is_fixed(&it.key)) => {
+                finding.severity(Severity::Info)
+            }
             _ if named.is_some_and(|places| places <= numbers.replicas) => finding.severity(Severity::Error),
             // Nobody says how many nodes there are.
             Topology::Node => finding.severity(Severity::Info),

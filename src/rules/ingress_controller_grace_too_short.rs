@@ -96,8 +96,10 @@ fn repair(cluster: &Cluster, container: ContainerRef<'_>, short: bool, lacks: bo
         return None;
     }
     let args = container.container.args.as_ref();
-    // Behind a script, the flag would be for the shell.
-    if closes && (args.is_none() || container.words().flatten().any(|word| word == "-c")) {
+    // Behind a script, the flag would be for the shell; one that is there was chosen.
+    let is_in_the_way = |word: &str| word == "-c" || word.starts_with("--shutdown-grace-period");
+    let has_no_place = args.is_none() || container.words().flatten().any(is_in_the_way);
+    if closes && (has_no_place || cluster.minds_a_slow_stop(container.workload)) {
         return None;
     }
     let repair = if short {

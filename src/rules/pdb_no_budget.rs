@@ -1,5 +1,5 @@
 use crate::cluster::{Cluster, Limit};
-use crate::finding::Finding;
+use crate::finding::{Finding, Severity};
 use crate::repair::Repair;
 
 pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
@@ -8,14 +8,19 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         let Some(spec) = budget.spec.as_ref().filter(|_| budget.selects()) else {
             continue;
         };
+        let is_idle = cluster.guards_nothing(budget) && cluster.has_all_pods_near(budget)
+            || cluster.workloads_of_budget(budget).map(|it| cluster.fixed_replicas(it) == Some(0)).min() == Some(true);
+        let (when, severity) =
+            if is_idle { (", once a pod has its labels", Severity::Warning) } else { ("", Severity::Error) };
         out.push(
             Finding::at(
                 spec.key,
-                format!("{} has neither `maxUnavailable` nor `minAvailable`, which does not mean \"no limit\": no eviction is allowed", budget.title()),
+                format!("{} has neither `maxUnavailable` nor `minAvailable`, which does not mean \"no limit\": no eviction is allowed{when}", budget.title()),
             )
             .label("0 disruptions allowed")
             .help("add `maxUnavailable: 1`")
             .repair(cluster.one_at_a_time(Repair::risky("add `maxUnavailable: 1`"), budget))
+            .severity(severity)
             .about(budget.subject()),
         );
     }

@@ -51,13 +51,13 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
                     finding.help(write_instead(field, amount)).repair(write_number(field, amount))
                 }
             }
-            BudgetRefusal::Policy(policy) => Finding::at(
-                policy.place(),
-                format!("{refused}: there is no `unhealthyPodEvictionPolicy: {}`", policy.value),
-            )
-            .label("not a policy")
-            .help("write `unhealthyPodEvictionPolicy: AlwaysAllow`")
-            .repair(set_here(Repair::risky("write `AlwaysAllow`"), policy, "AlwaysAllow")),
+            BudgetRefusal::Policy(policy) => {
+                let meant = if policy.value.to_ascii_lowercase().starts_with("if") { "IfHealthyBudget" } else { "AlwaysAllow" };
+                Finding::at(policy.place(), format!("{refused}: there is no `unhealthyPodEvictionPolicy: {}`", policy.value))
+                    .label("not a policy")
+                    .help(format!("write `unhealthyPodEvictionPolicy: {meant}`"))
+                    .repair(set_here(Repair::risky(format!("write `{meant}`")), policy, meant))
+            }
         };
         let guarded = cluster.workloads_of_budget(budget).next();
         let finding = match guarded {

@@ -1,5 +1,5 @@
 use crate::cluster::Cluster;
-use crate::finding::Finding;
+use crate::finding::{Finding, Severity};
 use crate::hook::Ineffective;
 
 pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
@@ -16,7 +16,13 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         .label(format!("nothing waits for `{command}`"))
         .help(format!("remove the `&` behind `{command}`"))
         .about(container.subject());
-        finding.timeline = cluster.timeline(container);
+        // Source: containerd `internal/cri/server/container_execsync.go`, `drainExecSyncIO`.
+        if cluster.hook_words(container).iter().any(|word| word.contains("2>") || word.contains("&>")) {
+            finding.timeline = cluster.timeline(container);
+        } else {
+            finding.message.push_str(", unless the runtime waits for all output, as containerd does by default");
+            finding = finding.severity(Severity::Warning);
+        }
         out.push(finding);
     }
 }

@@ -3,6 +3,11 @@ use crate::finding::{Finding, Severity};
 use crate::hook::Ineffective;
 use crate::repair::Repair;
 
+const SH: &str = "write `sh` instead of `bash`";
+
+/// What other shells read in another way, or not at all.
+const OF_BASH: &[&str] = &["..", " ((", "=(", "<<<", "/dev/tcp/", "$SECONDS"];
+
 pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
     for container in cluster.containers_with_hooks() {
         let (Some(place), Some(image)) = (container.hook_place(), container.image.place()) else { continue };
@@ -36,17 +41,18 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
             finding.timeline = cluster.timeline(container);
             out.push(finding);
         } else if cluster.runs_bash_on_alpine(container) {
+            let words = cluster.hook_words(container);
+            let needs_bash = words.iter().any(|word| OF_BASH.iter().any(|mark| word.contains(mark)));
             out.push(
                 Finding::at(place, format!("Alpine images have no bash, unless container `{name}` has one of its own"))
                     .label("probably fails at once")
                     .because(image, "an Alpine image")
-                    .help("write `sh` instead of `bash`")
-                    .repair(cluster.rewrite_hook(
-                        Repair::risky("write `sh` instead of `bash`"),
-                        container,
-                        0..1,
-                        vec!["sh".into()],
-                    ))
+                    .help(if needs_bash { "add bash to the image, or write the script for `sh`" } else { SH })
+                    .repair(
+                        cluster
+                            .rewrite_hook(Repair::risky(SH), container, 0..1, vec!["sh".into()])
+                            .filter(|_| !needs_bash),
+                    )
                     .severity(Severity::Info),
             );
         }

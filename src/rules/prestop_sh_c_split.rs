@@ -1,12 +1,13 @@
 use crate::cluster::{Cluster, ContainerRef};
 use crate::finding::Finding;
-use crate::hook::Ineffective;
+use crate::hook::{self, Ineffective};
 use crate::repair::Repair;
 
 pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
     for container in cluster.containers_with_hooks() {
         let Some(Ineffective::SplitScript { script, rest }) = cluster.ineffective(container) else { continue };
         let place = container.hook_place().unwrap_or_else(|| container.title());
+        let words: Vec<&str> = std::iter::once(script).chain(rest).map(String::as_str).collect();
         let mut finding = Finding::at(
             place,
             format!(
@@ -16,7 +17,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
             ),
         )
         .label(format!("only `{script}` is run"))
-        .help(format!("write the script as one word: `\"{script} {}\"`", rest.join(" ")))
+        .help(format!("write the script as one word: `{:?}`", hook::join_words(&words)))
         .repair(joined(cluster, container))
         .about(container.subject());
         finding.timeline = cluster.timeline(container);
@@ -24,7 +25,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
     }
 }
 
-/// All words behind `-c` as one. A word that only stays one in quotes would fall apart.
+/// All words behind `-c` as one. Whether one with a blank or a quote was meant as one is a guess.
 fn joined(cluster: &Cluster, container: ContainerRef<'_>) -> Option<Repair> {
     let words = cluster.hook_words(container);
     let script = words.iter().position(|word| word.starts_with('-') && word.ends_with('c'))? + 1;
@@ -33,5 +34,5 @@ fn joined(cluster: &Cluster, container: ContainerRef<'_>) -> Option<Repair> {
     // Any other command would run for the first time.
     let repair =
         Repair::safe("write the script as one word").risky_if(falls_apart || !cluster.hook_only_sleeps(container));
-    cluster.rewrite_hook(repair, container, script..words.len(), vec![parts.join(" ").into()])
+    cluster.rewrite_hook(repair, container, script..words.len(), vec![hook::join_words(parts).into()])
 }

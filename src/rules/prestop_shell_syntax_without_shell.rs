@@ -53,7 +53,7 @@ fn repair(cluster: &Cluster, container: ContainerRef<'_>, words: &[&str]) -> Opt
 
 /// Without a last `&`, behind which a shell would end at once.
 fn in_shell(words: &[&str]) -> Vec<String> {
-    let script = words.join(" ");
+    let script = hook::join_words(words);
     let script = script.trim_end();
     let waiting = script.strip_suffix('&').filter(|rest| !rest.ends_with('&')).map_or(script, str::trim_end);
     vec!["sh".to_owned(), "-c".to_owned(), waiting.to_owned()]

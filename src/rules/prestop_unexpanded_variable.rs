@@ -1,5 +1,5 @@
 use crate::cluster::{Cluster, ContainerRef};
-use crate::finding::Finding;
+use crate::finding::{Finding, Severity};
 use crate::hook::Ineffective;
 use crate::repair::Repair;
 
@@ -34,7 +34,8 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         .repair((*in_shell && !cluster.is_for_flux()).then(|| expanded(cluster, container, reference, name)).flatten())
         .about(container.subject());
         finding.timeline = cluster.timeline(container);
-        out.push(finding);
+        let still_waits = !hook.delay.lower.is_zero() && cluster.hook_only_sleeps(container);
+        out.push(if still_waits { finding.severity(Severity::Warning) } else { finding });
     }
 }
 
@@ -45,9 +46,10 @@ fn expanded(cluster: &Cluster, container: ContainerRef<'_>, reference: &str, nam
     let script = words.get(index)?.replace(reference, &format!("${{{name}}}"));
     // Else a pipeline may fill it in, and `rm -r /data/${NAME}` without a name takes all.
     let is_set = container.env.iter().any(|variable| variable.name == name);
-    if !is_set && !cluster.hook_only_sleeps(container) {
+    let only_sleeps = cluster.hook_only_sleeps(container);
+    if !is_set && !only_sleeps || cluster.hook_may_cost_data(container) {
         return None;
     }
-    let repair = Repair::safe(format!("write `${{{name}}}`")).risky_if(!is_set);
+    let repair = Repair::safe(format!("write `${{{name}}}`")).risky_if(!is_set || !only_sleeps);
     cluster.rewrite_hook(repair, container, index..index + 1, vec![script.into()])
 }

@@ -91,5 +91,9 @@ fn help(container: ContainerRef<'_>, name: &str) -> String {
 fn meant<'c>(container: ContainerRef<'c>, name: &str) -> Option<&'c str> {
     let names = || container.container.ports.iter().filter_map(|port| port.name.known()).map(String::as_str);
     let alike = names().find(|declared| declared.eq_ignore_ascii_case(name));
-    alike.or_else(|| names().next().filter(|only| container.ports.len() == 1 && may_stand_for(name, only)))
+    // `MANAGEMENT_SERVER_PORT`
+    let is_for_it =
+        |variable: &str| variable.ends_with("PORT") && variable.split('_').any(|it| it.eq_ignore_ascii_case(name));
+    let has_one = container.ports.len() == 1 && !container.env.iter().any(|it| is_for_it(&it.name));
+    alike.or_else(|| names().next().filter(|only| has_one && may_stand_for(name, only)))
 }

@@ -30,6 +30,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         .label("the autoscaler decides about this")
         .because(autoscaler.object.title(), "it scales the workload")
         .help(match cluster.server_side_applier(workload) {
+            None | Some(ServerSideApplier::Flux) if replicas.span.source != workload.object.span.source => ITEM,
             None if cluster.ignores_in_vain(workload) => RESPECT,
             // Any sync would undo `edit-last-applied`.
             None if cluster.has_own_sync(workload) || cluster.is_replaced_by_syncs(workload) => LEAVE,
@@ -47,6 +48,10 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
 
 /// `kubectl apply` takes away what it applied last time and does not find any more.
 const FORGET: &str = "remove `replicas`: first with `kubectl apply edit-last-applied`, then here";
+
+/// In a kustomization that cannot be built.
+const ITEM: &str = "once this builds, remove the whole item, which without `count` means 0, and the workload's own \
+                    `replicas`; the apply that does so leaves 1 pod until the autoscaler adds more";
 
 /// So does Helm, which compares a release with the one before.
 /// Source: helm `pkg/kube/client.go`, `createPatch`.

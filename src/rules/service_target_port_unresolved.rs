@@ -71,7 +71,14 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
             } else {
                 // Something may put a proxy for the login into the pod, and the fix would lead around that.
                 let guards = name.contains("auth") || name.contains("proxy");
-                let is_unfit = matches!(candidates[..], [only] if cluster.is_for_something_else(service, name, only));
+                // A port without a name is as likely to be the one.
+                let has_nameless = cluster.containers(workload).any(|it| {
+                    it.ports.iter().any(|port| {
+                        port.name.is_absent() && port.protocol.known().map_or("TCP", String::as_str) == protocol
+                    })
+                });
+                let candidates = if has_nameless && candidates.len() == 1 { &[] } else { candidates.as_slice() };
+                let is_unfit = matches!(candidates, [only] if cluster.is_for_something_else(service, name, only));
                 Finding::at(
                     place,
                     format!(
@@ -81,7 +88,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
                 .label(format!("no port `{name}`"))
                 .help(help(
                     name,
-                    &candidates,
+                    candidates,
                     is_unfit,
                     service.ports.len() == 1,
                     cluster.containers(workload).all(|one| one.ports.is_empty()),
@@ -90,7 +97,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
                     port.target
                         .value_place()
                         .filter(|_| !is_unfit && !guards)
-                        .and_then(|value| repair(value, &candidates)),
+                        .and_then(|value| repair(value, candidates)),
                 )
             };
             let mut finding = match other.as_ref().or(candidates.first()) {

@@ -42,7 +42,9 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         };
         let finding = match pods {
             2.. => several(workload, store, pods, scaled.is_some()),
-            1 if surges => replaced(cluster, workload, store, harm),
+            1 if surges && !(stops_first && cluster.starts_after_old_pod(workload)) => {
+                replaced(cluster, workload, store, harm)
+            }
             _ => continue,
         };
         let finding = finding.because(volume, format!("the data of one {} server", store.system));

@@ -72,13 +72,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
             if process.may_be_function() { format!("{advice}, unless `{program}` is a function") } else { advice };
         let is_kept = cluster.is_kept_for_siblings(&process);
         let delay = cluster.advice_once_told(container);
-        let lacks_delay = delay.is_some() || cluster.is_exposed(container) && cluster.stops_too_early(container);
-        // The next fix adds a delay, where one can.
-        let gets_delay = || cluster.add_delay(container, cluster.thresholds().recommended_delay).is_some();
-        let repair = process
-            .hand_over()
-            .filter(|_| !is_kept && (!lacks_delay || gets_delay()))
-            .map(|repair| repair.risky_if(lacks_delay));
+        let repair = process.hand_over().and_then(|repair| cluster.let_stop(&process, repair));
         let advice = match delay {
             Some(delay) => format!("{advice}; then it stops while requests still come, so {delay}"),
             None if is_kept => {

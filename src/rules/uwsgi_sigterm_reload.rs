@@ -16,8 +16,12 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
             ),
         )
         .label("reloads on SIGTERM")
-        .help("add `--die-on-term`")
-        .repair(process.append("--die-on-term"))
+        .help(if cluster.is_kept_for_siblings(&process) {
+            "add `--die-on-term`, and a preStop delay for as long as others of its pod need it"
+        } else {
+            "add `--die-on-term`"
+        })
+        .repair(process.append("--die-on-term").and_then(|repair| cluster.let_stop(&process, repair)))
         .about(container.subject());
         finding.timeline = cluster.timeline(container);
         out.push(finding);

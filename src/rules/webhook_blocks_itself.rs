@@ -6,8 +6,9 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
     for found in cluster.self_blocking_webhooks() {
         let (webhook, workload, namespace) = (found.webhook, found.workload, found.namespace);
         let name = webhook.name.known().map_or("", String::as_str);
-        let alone = cluster.replicas_of(workload).lowest == Some(1);
-        let recreates = cluster.strategy_of(workload) == StrategyKind::Recreate;
+        let is_all = !cluster.has_running_peer(workload);
+        let alone = is_all && cluster.replicas_of(workload).lowest == Some(1);
+        let recreates = is_all && cluster.strategy_of(workload) == StrategyKind::Recreate;
         let once = match (alone, recreates) {
             (true, _) => "its only pod is gone",
             (false, true) => "an update has stopped all its pods, as `Recreate` does",

@@ -360,6 +360,17 @@ fn a_chart_gets_a_hook_for_the_oldest_cluster_that_its_readme_allows() {
 }
 
 #[test]
+fn a_chart_in_the_folder_of_its_version_is_known_by_the_one_above() {
+    let Some((project, write)) = begin_chart("web/1.2.0") else { return };
+    std::fs::create_dir(project.path().join(".git")).unwrap();
+    write("web/1.2.0/templates/web.yaml", &web_with(""));
+    for (file, is_fixed) in [("proxy/2.1.0/lan.yaml", true), ("sites/web.yaml", false)] {
+        write(file, "lifecycle: {preStop: {exec: {command: [/leave]}}}\n");
+        assert_eq!(has_fix(&project, "missing-prestop-delay"), is_fixed, "{file}");
+    }
+}
+
+#[test]
 fn the_old_pod_of_a_published_chart_still_goes_first() {
     let Some((chart, write)) = begin_chart("") else { return };
     let strategy = "  strategy: {rollingUpdate: {maxUnavailable: 9}}\n  template:";

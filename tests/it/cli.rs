@@ -690,6 +690,21 @@ fn a_diff_changes_nothing_and_can_be_applied() {
 }
 
 #[test]
+fn no_hook_is_mended_that_outlasts_the_grace_period_whichever_rules_are_selected() {
+    for (seconds, code) in [(10, 1), (60, 0)] {
+        let hook = format!("shop:1, lifecycle: {{preStop: {{exec: {{command: [sh, -c, sleep, '{seconds}']}}}}}}");
+        let folder = project(&[("shop.yaml", &fixed().replace("shop:1", &hook))]);
+        assert_eq!(run(&folder, &["--diff", "--select", "prestop-sh-c-split"]).0, code, "{seconds}");
+    }
+}
+
+#[test]
+fn format_is_short_for_output_format() {
+    let folder = project(&[("shop.yaml", FIXABLE)]);
+    assert_eq!(run(&folder, &["--format=concise"]).1, run(&folder, &["--output-format=concise"]).1);
+}
+
+#[test]
 fn files_are_fixed_where_they_are() {
     let folder = project(&[("shop.yaml", FIXABLE), ("context/shop.yaml", FIXABLE)]);
     let file = folder.path().join("shop.yaml");

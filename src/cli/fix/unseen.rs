@@ -12,7 +12,7 @@ use std::path::{Path, PathBuf};
 
 use ignore::WalkBuilder;
 
-use self::effect::{Effect, effects, is_unit_test, stray_hook, unread_patch};
+use self::effect::{Effect, effects, is_unit_test, is_version, stray_hook, unread_patch};
 use self::terraform::Terraform;
 use crate::cli::beside::read;
 use crate::cli::called::is_of_tasks;
@@ -101,8 +101,10 @@ impl<'s> Unseen<'s> {
 fn place_of(file: &Path) -> Option<(PathBuf, Vec<String>)> {
     let top = file.parent().filter(|_| file.is_file()).and_then(context_of)?;
     let above = file.ancestors().take_while(|folder| folder.starts_with(&top));
-    let charts = above.filter(|folder| folder.join(CHART).is_file()).map(name_of).collect();
-    Some((top, charts))
+    let charts = above.filter(|folder| folder.join(CHART).is_file());
+    let named = charts.flat_map(|folder| folder.ancestors().take(1 + usize::from(is_version(&name_of(folder)))));
+    let names = named.map(name_of).collect();
+    Some((top, names))
 }
 
 /// `known` are the files that the run has read.

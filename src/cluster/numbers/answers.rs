@@ -84,8 +84,10 @@ fn ends_well(script: &str) -> bool {
     let may_leave = ["exit", "set -o", "return", "exec", "if ", "case ", "until ", "while ", "{", "("]
         .iter()
         .any(|word| before.contains(word));
-    let mut options = before.split("set -").skip(1).filter_map(|rest| rest.split([' ', ';', '\n']).next());
-    let may_leave = may_leave || options.any(|letters| letters.contains('e'));
+    let mut options = before.split("set -").skip(1).filter_map(|rest| rest.split([';', '&', '\n']).next());
+    let may_leave = may_leave
+        || options.any(|letters| letters.contains('e'))
+        || before.split([';', '&', '\n']).any(|it| matches!(it.split_whitespace().next(), Some("." | "source")));
     let plain = !last.contains(['$', '`', '>', '<', '|', ')', '}']);
     succeeds && plain && !may_leave && !before.trim_end_matches([' ', '\t', '\n', '\\']).ends_with("&&")
 }

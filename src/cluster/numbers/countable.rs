@@ -68,12 +68,13 @@ fn has_no_scale(workload: WorkloadRef<'_>) -> bool {
     }
 }
 
-/// Whether Kubernetes, Helm or Argo CD deletes a Job when it has succeeded.
+/// Whether Kubernetes, Helm or Argo CD deletes a Job when it has succeeded, or its budget with it.
 fn is_deleted_on_success(workload: WorkloadRef<'_>) -> bool {
     let annotations = &workload.object.metadata.annotations;
     let policy = |key: &str, wanted: &str| annotations.value(key).is_some_and(|value| value.contains(wanted));
     matches!(workload.kind, WorkloadKind::Job | WorkloadKind::CronJob)
         && (!workload.time_to_live.is_absent()
+            || matches!(annotations.value("helm.sh/hook"), Some("pre-delete" | "post-delete"))
             || policy("helm.sh/hook-delete-policy", "hook-succeeded")
             || policy("argocd.argoproj.io/hook-delete-policy", "HookSucceeded"))
 }

@@ -62,7 +62,10 @@ impl Cluster<'_> {
         let takes = Duration::from_secs(check.seconds.unwrap_or(self.thresholds.minimum_node_delay).unsigned_abs());
         let mut targets = self.containers(workload).filter(|container| self.is_target(*container, service));
         self.local_policy(service, PolicyOf::Internal).is_none()
-            && targets.any(|it| self.hook_of(it).is_some_and(|hook| hook.delay.lower >= takes))
+            && targets.any(|it| {
+                let waits = self.hook_of(it).map_or(Duration::ZERO, |hook| hook.delay.lower);
+                waits.saturating_add(self.stays_for(it).unwrap_or_default()) >= takes
+            })
     }
 
     /// The policy by which a Service's traffic stays on the node where it arrives.

@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use super::own_delay::own_delays;
-use crate::cluster::platform::image::{is_gateway_proxy, is_sidecar, serves_others, watches};
+use crate::cluster::platform::image::{is_gateway_proxy, is_sidecar, only_follows, serves_others, watches};
 use crate::cluster::platform::mesh::ISTIO_DRAIN;
 use crate::cluster::{Cluster, ContainerRef, Feature, WorkloadRef};
 use crate::hook::StopAction;
@@ -121,7 +121,9 @@ impl Cluster<'_> {
     }
 
     fn longest_waiting<'c>(&'c self, workload: WorkloadRef<'c>) -> Option<(ContainerRef<'c>, Duration)> {
-        let delays = self.containers(workload).filter_map(|container| {
+        // These wait in order to be the last.
+        let takes_requests = |it: &ContainerRef<'_>| self.is_exposed(*it) || !only_follows(it.container);
+        let delays = self.containers(workload).filter(takes_requests).filter_map(|container| {
             let hook = self.hook_of(container).filter(|hook| hook.ineffective.is_none())?;
             // One that never ends is a matter of its own.
             let waits = hook.delay.lower >= Duration::from_secs(1) && hook.delay.lower < Duration::MAX;

@@ -1,5 +1,6 @@
 //! What keeps a new pod from running beside an old one.
 
+use super::twice::MOST_USERS;
 use super::twice::is_of_system;
 use crate::cluster::platform::stores::Data;
 use crate::cluster::relations::select::{Match, matches};
@@ -189,9 +190,21 @@ impl Cluster<'_> {
     /// Whether all pods of a workload run on one node: by its name, or because they have to be together.
     pub fn is_kept_on_one_node(&self, workload: WorkloadRef<'_>) -> bool {
         let Some(template) = self.template_of(workload) else { return false };
+        // The only pod of another workload, with which they share a claim.
+        let hosts = || {
+            let claims = self.relations.claims.targets_of(workload.id).iter();
+            let users =
+                claims.flat_map(|&claim| self.relations.claims.sources_of(claim)).filter_map(|&id| self.workload(id));
+            users
+                .take(MOST_USERS)
+                .filter(|it| self.fixed_replicas(*it) == Some(1))
+                .filter_map(|it| self.template_of(it))
+        };
         let together = |term: &Term| {
             term.topology_key.known().is_some_and(|key| key == HOSTNAME)
-                && term.selector.as_ref().is_some_and(|selector| matches(selector, &template.labels) == Match::Yes)
+                && term.selector.as_ref().is_some_and(|selector| {
+                    hosts().chain([template]).any(|pod| matches(selector, &pod.labels) == Match::Yes)
+                })
         };
         self.pin_of(workload).is_some() || template.spec.affinity.with_required.iter().any(together)
     }
@@ -228,22 +241,38 @@ impl Cluster<'_> {
         self.keeps_apart(workload).or_else(preferred).is_some()
     }
 
+    /// Whether no two pods of a workload are ever on one node: by a port, or by whatever label of nodes keeps them apart.
+    pub(in crate::cluster) fn takes_node_alone(&self, workload: WorkloadRef<'_>) -> bool {
+        let mut terms = self.template_of(workload).into_iter().flat_map(|it| &it.spec.affinity.anti_required);
+        terms.any(|term| self.is_against_itself(workload, term)) || self.host_port(workload).is_some()
+    }
+
+    /// Whether a new pod can only start when the old one has ended: it has to have that one's node, or its volume, and cannot
+    /// be beside it.
+    pub fn starts_after_old_pod(&self, workload: WorkloadRef<'_>) -> bool {
+        self.takes_node_alone(workload)
+            && (self.pin_of(workload).is_some() || self.held_claims(workload).next().is_some())
+    }
+
     fn widest_against_itself<'t>(&self, workload: WorkloadRef<'_>, terms: &'t [Term]) -> Option<(Topology, &'t Term)> {
-        let template = self.template_of(workload)?;
-        let revision = self.revision_key(workload);
-        let terms = terms.iter().filter(|term| {
-            let by_revision = term.match_label_keys.iter().any(|key| Some(key.as_str()) == revision);
-            // Keys that the pods do not have are ignored.
-            let others_only =
-                revision.is_some() && term.mismatch_label_keys.iter().any(|key| template.labels.get(key).is_some());
-            !by_revision
-                && !others_only
-                && looks_at_own_namespace(term, workload)
-                && term.selector.as_ref().is_some_and(|selector| matches(selector, &template.labels) == Match::Yes)
-        });
         terms
+            .iter()
+            .filter(|term| self.is_against_itself(workload, term))
             .filter_map(|term| Some((topology(term.topology_key.known()?)?, term)))
             .max_by_key(|(topology, _)| *topology)
+    }
+
+    fn is_against_itself(&self, workload: WorkloadRef<'_>, term: &Term) -> bool {
+        let Some(template) = self.template_of(workload) else { return false };
+        let revision = self.revision_key(workload);
+        let by_revision = term.match_label_keys.iter().any(|key| Some(key.as_str()) == revision);
+        // Keys that the pods do not have are ignored.
+        let others_only =
+            revision.is_some() && term.mismatch_label_keys.iter().any(|key| template.labels.get(key).is_some());
+        !by_revision
+            && !others_only
+            && looks_at_own_namespace(term, workload)
+            && term.selector.as_ref().is_some_and(|selector| matches(selector, &template.labels) == Match::Yes)
     }
 }
 

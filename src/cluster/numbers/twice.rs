@@ -115,7 +115,7 @@ impl<'c> Obstacle<'c> {
 }
 
 /// How many users of one claim are looked at.
-const MOST_USERS: usize = 20;
+pub(super) const MOST_USERS: usize = 20;
 
 /// Whether a folder of a node is one that agents of the node itself read and write, and that every node has.
 pub(in crate::cluster) fn is_of_system(path: &str) -> bool {
@@ -324,6 +324,13 @@ impl Cluster<'_> {
         self.owner.gpu_slicer.as_deref().filter(|_| device == "nvidia.com/gpu")
     }
 
+    /// Whether a workload asks for nodes of GKE's on which pods share each GPU.
+    /// Source: <https://cloud.google.com/kubernetes-engine/docs/how-to/timesharing-gpus>
+    pub fn asks_for_shared_gpu(&self, workload: WorkloadRef<'_>) -> bool {
+        const STRATEGY: &str = "cloud.google.com/gke-gpu-sharing-strategy";
+        self.template_of(workload).is_some_and(|template| template.spec.node_selector.get(STRATEGY).is_some())
+    }
+
     /// A device that each pod of a workload takes from its node.
     fn device_of<'c>(&'c self, workload: WorkloadRef<'c>) -> Option<&'c Spanned<String>> {
         let spec = &self.template_of(workload)?.spec;
@@ -366,8 +373,15 @@ impl Cluster<'_> {
         let class = claim.storage_class.known();
         let named = claim.volume.known();
         let mut volumes = self.linked(&self.all.others, a_volume).filter(|volume| volume.of_network);
+        // Nothing makes more volumes of such a class.
+        let is_all_by_hand = |class: &String| {
+            let own = self.linked(&self.all.others, a_volume).filter(|it| it.storage_class.known() == Some(class));
+            ["", "manual"].contains(&class.as_str()) && own.map(|volume| volume.of_network).min() == Some(true)
+        };
         class.is_some_and(|class| {
-            names_file_system(class) || self.provisioner_of(class).is_some_and(|it| never_attaches(it))
+            names_file_system(class)
+                || named.is_none() && is_all_by_hand(class)
+                || self.provisioner_of(class).is_some_and(|it| never_attaches(it))
         }) || named.is_some_and(|name| volumes.any(|volume| volume.object.name() == name))
     }
 

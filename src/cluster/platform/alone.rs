@@ -320,6 +320,7 @@ fn state_in(container: ContainerRef<'_>) -> Option<(Span, &'static str)> {
     let starts_store =
         words().next().and_then(|it| it.rsplit('/').next()).is_some_and(|it| SERVERS_OF_DATA.contains(&it));
     if starts_store
+        || words().any(|word| word == "namenode")
         || flags.any(names_data)
         || own.image().is_some_and(|image| is_called_database(Image::parse(image).name))
     {

@@ -8,6 +8,9 @@ use crate::model::{Action, Container, Field};
 
 /// Programs that a server may have beside it in its container, or start for a piece of work, and that serve no clients.
 const HELPERS: &[&str] = &[
+    "Xvfb",
+    "chrome",
+    "chromium",
     "consul-template",
     "cron",
     "crond",
@@ -16,9 +19,12 @@ const HELPERS: &[&str] = &[
     "newrelic-daemon",
     "rsyslogd",
     "soffice",
+    "ssh",
+    "sshd",
     "supercronic",
     "syslog-ng",
     "syslogd",
+    "tail",
 ];
 
 /// Those that tell clients the way to it. To stop one, and then to wait, is the right order.
@@ -42,8 +48,12 @@ impl Cluster<'_> {
         // The option may be written in one word with its script.
         let script =
             script.split_once("sh -c ").filter(|(path, _)| !path.contains(' ')).map_or(&*script, |(_, rest)| rest);
-        let programs = commands(script).filter_map(|command| command.first()?.rsplit('/').next());
-        programs.filter(|program| !matches!(*program, "sleep" | "echo" | "true")).count()
+        let is_chore = |command: &Vec<&str>| match command.first().and_then(|program| program.rsplit('/').next()) {
+            Some("echo") => writes_file(&command.concat()),
+            Some("sleep" | "true") | None => false,
+            Some(_) => true,
+        };
+        commands(script).filter(is_chore).count()
     }
 
     /// Whether a container's preStop hook begins by telling its program to finish, as the words of its first command say.
@@ -88,6 +98,12 @@ impl Cluster<'_> {
             _ => None,
         }
     }
+}
+
+/// Whether a command without its blanks writes to a file that is no log: a program may wait for that.
+fn writes_file(command: &str) -> bool {
+    let is_log = |file: &str| file.is_empty() || ["/dev/", "/fd/", "log"].iter().any(|part| file.contains(part));
+    command.rsplit_once('>').is_some_and(|(_, file)| !is_log(file))
 }
 
 /// The words of each command of a script, roughly.

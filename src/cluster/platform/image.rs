@@ -236,6 +236,12 @@ pub(super) fn is_watcher(name: &str) -> bool {
     last.ends_with("exporter") || WATCHERS.contains(&last) || carried.is_some_and(|record| RECORDS.contains(&record))
 }
 
+/// Whether a container is known to need none of the others of its pod: it watches them, or they talk through it.
+pub(in crate::cluster) fn only_follows(container: &Container) -> bool {
+    let image = container.image().map(Image::parse);
+    !is_gateway_proxy(container) && Role::is_listed(|role| role != Role::Upstream, container, image.as_ref())
+}
+
 /// Whether the others of the pod need a container, by its name or its image: known proxies and upstreams.
 pub(in crate::cluster) fn serves_others(container: &Container) -> bool {
     let image = container.image().map(Image::parse);

@@ -17,7 +17,7 @@ impl Cluster<'_> {
     /// Whether it certainly ends without `/wait-shutdown` or anything else that would take its place.
     pub fn lacks_wait_shutdown(&self, container: ContainerRef<'_>) -> bool {
         let Some(row) = row(container) else { return false };
-        let version = container.image().map(|image| Image::parse(image).version()).unwrap_or_default();
+        let version = version(container);
         let too_old = !version.is_empty() && version < Image::parse(&format!("_:{}", row.wait_shutdown)).version();
         let lacks = match self.hook_of(container) {
             // One that only waits leaves nginx as it is. A program that is not known may let it finish.
@@ -42,10 +42,17 @@ impl Cluster<'_> {
             [_, "-c", script] => script.trim().trim_start_matches("exec ") == "/wait-shutdown",
             _ => false,
         };
-        let version = container.image().map(|image| Image::parse(image).version()).unwrap_or_default();
-        let has_flag = version.is_empty() || version >= vec![1];
+        let version = version(container);
+        // Under its former name there are releases that end at once for a flag that they do not know.
+        let is_renamed = container.image().is_some_and(|image| image.contains("ingress-nginx"));
+        let has_flag = version.is_empty() && is_renamed || version >= vec![1];
         row(container).is_some() && known && by_chart && has_flag && !self.delays_itself(container)
     }
+}
+
+/// Rancher's tags are like `nginx-0.35.0-rancher2`.
+fn version(container: ContainerRef<'_>) -> Vec<u32> {
+    container.image().map(|image| Image::parse(&image.replace(":nginx-", ":")).version()).unwrap_or_default()
 }
 
 fn row(container: ContainerRef<'_>) -> Option<&'static Row> {

@@ -161,7 +161,9 @@ impl Cluster<'_> {
 
     /// Whether a proxy that serves for so long is only ended by SIGKILL.
     pub fn outlasts(&self, drain: &ProxyDrain, grace: Grace) -> bool {
-        drain.written.is_some() && drain.serves >= grace.duration()
+        // Istio's ends at once after its time, so that it needs none behind that.
+        let is_just_in_time = drain.mesh == Mesh::Istio && drain.serves == grace.duration();
+        drain.written.is_some() && drain.serves >= grace.duration() && !is_just_in_time
     }
 
     fn istio(&self, template: &PodTemplate, workload: WorkloadRef<'_>) -> Option<ProxyDrain> {

@@ -64,10 +64,9 @@ pub enum Unstartable {
 impl Cluster<'_> {
     /// Whether a container's hook runs bash in an Alpine image, which has none unless somebody added it.
     pub fn runs_bash_on_alpine(&self, container: ContainerRef<'_>) -> bool {
-        let bash = self
-            .hook_words(container)
-            .first()
-            .is_some_and(|word| matches!(*word, "bash" | "/bin/bash" | "/usr/bin/bash"));
+        let is_bash = |word: &str| matches!(word, "bash" | "/bin/bash" | "/usr/bin/bash");
+        let bash = self.hook_words(container).first().copied().is_some_and(is_bash)
+            && !container.words().flatten().any(is_bash);
         let Some(image) = container.image().map(Image::parse).filter(|_| bash) else { return false };
         image.tag.is_some_and(|tag| tag.contains("alpine")) && !WITH_BASH.iter().any(|row| row.name == image.name)
     }

@@ -77,8 +77,15 @@ impl Store<'_> {
     /// The folder that it writes to, where its container or the maker of its image tells.
     pub fn folder(&self) -> Option<&str> {
         let (container, system) = (self.container, system_of(self.container)?);
+        let written = |name: &str| {
+            let entry = container.container.env.iter().rfind(|entry| entry.name == name)?;
+            entry.value.as_deref().or_else(|| made_of_others(entry))
+        };
         let usual = || system.home(&Image::parse(container.image()?)).filter(|_| !has_settings(container));
-        named_folders(container, system).pop().or_else(usual).filter(|it| it.starts_with('/') && !it.contains('$'))
+        named_folders(container, system, written)
+            .pop()
+            .or_else(usual)
+            .filter(|it| it.starts_with('/') && !it.contains('$'))
     }
 
     /// Whether its data are in a folder of its node, which another node does not have.
@@ -156,6 +163,13 @@ impl Cluster<'_> {
         (ends && (is_alone || is_for_itself)).then_some(store)
     }
 
+    /// Whether nothing shows that the only server of a workload writes to one of its volumes.
+    pub(in crate::cluster) fn may_miss_its_volume(&self, store: Store<'_>) -> bool {
+        matches!(store.data, Data::Unknown)
+            && !store.expendable
+            && self.fixed_replicas(store.container.workload) == Some(1)
+    }
+
     /// Whether an update stops the first server while the second one waits for its lock: nothing asks whether this one
     /// answers, so that it counts as Ready.
     pub fn takes_over(&self, store: Store<'_>) -> bool {
@@ -171,7 +185,14 @@ impl Cluster<'_> {
 
     fn data_of<'c>(&'c self, container: ContainerRef<'c>, system: &'static System) -> Data<'c> {
         let volumes = self.template_of(container.workload).map_or(&[][..], |template| &template.spec.volumes);
-        let named = named_folders(container, system);
+        let mut variables = self.written_variables(container);
+        variables.retain(|variable| system.variables.iter().any(|name| name == variable.name));
+        if variables.iter().any(|variable| variable.text.is_none())
+            && (volumes.iter().any(lasts) || container.workload.claim_templates > 0)
+        {
+            return Data::Unknown;
+        }
+        let named = named_folders(container, system, |name| variables.iter().rfind(|it| it.name == name)?.text);
         let usual = system.folders.iter().map(String::as_str).filter(|_| named.is_empty());
         let folders = || named.iter().copied().chain(usual.clone());
         let volume_of = |name: &String| volumes.iter().find(|volume| volume.name.known() == Some(name));
@@ -191,7 +212,11 @@ impl Cluster<'_> {
         let is_kept = |mount: &Mount| mount.volume.as_ref().and_then(volume_of).is_none_or(lasts);
         // Bitnami's charts mount the claim as `data` into an `emptyDir`.
         let holds_others = |outer: &Mount| {
-            !is_kept(outer) && mounts.clone().any(|inner| inner.path.strip_suffix("/data") == Some(&outer.path))
+            !is_kept(outer)
+                && mounts.clone().any(|inner| {
+                    let has_data = is_called_for_data(&inner.path) || named.iter().any(|it| is_within(it, &inner.path));
+                    inner.path != outer.path && is_within(&inner.path, &outer.path) && has_data
+                })
         };
         // In whichever order they are written, a part of a folder that lasts does not stand for it, unless that is for the data.
         let is_part = |inner: &Mount| {
@@ -221,11 +246,20 @@ impl Cluster<'_> {
         let Some(volume) = volume else {
             return if container.workload.claim_templates > 0 { Data::Own } else { Data::Unknown };
         };
-        let below = named.iter().find_map(|folder| folder.strip_prefix(mount.path.trim_end_matches('/')));
+        // MinIO's folder is its only argument that is no option.
+        let served = container
+            .container
+            .words()
+            .flatten()
+            .flat_map(str::split_whitespace)
+            .skip_while(|it| *it != "server")
+            .nth(1);
+        let below =
+            named.iter().chain(&served).find_map(|folder| folder.strip_prefix(mount.path.trim_end_matches('/')));
         let below = below.unwrap_or("").trim_matches('/');
         let workload = container.workload;
         let has_own_node = || {
-            (self.keeps_apart(workload).is_some() || self.host_port(workload).is_some())
+            (self.takes_node_alone(workload) || self.counts_on_domains(workload))
                 && self.replicas_of(workload).lowest > Some(1)
         };
         match volume.storage {
@@ -237,7 +271,8 @@ impl Cluster<'_> {
             // A variable may be the pod's name.
             _ if below.contains('$') || names_by_variable(container, &mount.path) => Data::Unknown,
             _ if system.apart.iter().any(|name| asks_for_several(container, name)) => Data::Own,
-            _ if official.is_some() && system.goes_by_pod(container) => {
+            _ if system.is_named_by_variable(container) => Data::Unknown,
+            _ if (official.is_some() || workload.is_stateful()) && system.goes_by_pod(container) => {
                 let may_be_told = has_settings(container) || container.env_from;
                 match (may_be_told, workload.is_stateful()) {
                     (true, _) => Data::Unknown,
@@ -292,14 +327,13 @@ fn mounted_elsewhere<'c>(
 }
 
 /// The folders that a container's variables and flags name.
-fn named_folders<'c>(container: ContainerRef<'c>, system: &System) -> Vec<&'c str> {
+fn named_folders<'c>(
+    container: ContainerRef<'c>,
+    system: &System,
+    value: impl Fn(&str) -> Option<&'c str>,
+) -> Vec<&'c str> {
     let container = container.container;
-    let variables = container.env.iter().filter(|entry| system.variables.contains(&entry.name));
-    let text = |entry: &'c EnvVar| match entry.source.as_deref() {
-        Some(EnvSource::Variables(text)) => Some(text.as_str()),
-        _ => entry.value.as_deref(),
-    };
-    let mut folders: Vec<&str> = variables.filter_map(text).collect();
+    let mut folders: Vec<&str> = system.variables.iter().filter_map(|name| value(name)).collect();
     let words: Vec<&str> = container.words().flatten().flat_map(str::split_whitespace).collect();
     for flag in &system.flags {
         let joined = words.iter().filter_map(|word| word.strip_prefix(flag.as_str())?.strip_prefix('='));
@@ -321,11 +355,17 @@ fn names(container: ContainerRef<'_>, folder: &str) -> bool {
     container.words().flatten().chain(values).any(|text| text.contains(folder))
 }
 
-/// Whether an argument names a folder below another one with a variable in it: `server /data/$(POD_NAME)`.
+/// Whether an argument or a variable names a folder below another one with a variable in it: `server /data/$(POD_NAME)`.
 fn names_by_variable(container: ContainerRef<'_>, folder: &str) -> bool {
     let start = format!("{}/", folder.trim_end_matches('/'));
-    let mut words = container.words().flatten().flat_map(str::split_whitespace);
+    let of_data = container.env.iter().filter(|entry| entry.name.contains("DATA")).filter_map(made_of_others);
+    let mut words = container.words().flatten().flat_map(str::split_whitespace).chain(of_data);
     words.any(|word| word.split_once(&start).is_some_and(|(_, below)| below.contains('$')))
+}
+
+/// The value of a variable into which the kubelet puts others.
+fn made_of_others(entry: &EnvVar) -> Option<&str> {
+    if let Some(EnvSource::Variables(text)) = entry.source.as_deref() { Some(text) } else { None }
 }
 
 /// Whether a variable of a container, or an argument that sets the same, asks for more than one of something.

@@ -53,6 +53,7 @@ impl Cluster<'_> {
         let says = |key, value| annotations.value(key).is_some_and(|known| known == value);
         let stays = says("cluster-autoscaler.kubernetes.io/safe-to-evict", "false")
             || says("karpenter.sh/do-not-disrupt", "true")
+            || self.budgets_of(workload).any(|budget| budget.blocks_always())
             || annotations.incomplete;
         (workload.is_job() && deadline.value >= LONG && !stays).then_some(deadline)
     }

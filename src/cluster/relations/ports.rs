@@ -73,7 +73,8 @@ pub fn may_stand_for(wanted: &str, own: &str) -> bool {
 
 /// Whether a port is called as one for those who look after a server, and not for its clients.
 pub(super) fn is_for_keepers(name: &str) -> bool {
-    is_for_probes(name) || name.split('-').any(|part| ["admin", "metrics", "pprof", "debug", "jmx"].contains(&part))
+    is_for_probes(name)
+        || name.split('-').any(|part| ["admin", "metrics", "pprof", "debug", "jdwp", "jmx"].contains(&part))
 }
 
 /// Whether a port is called as one that only probes ask.

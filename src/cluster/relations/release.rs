@@ -7,6 +7,9 @@ use crate::cluster::{Cluster, ContainerRef, Distance, Of, WorkloadRef};
 use crate::model::{Labels, Object, Operator, Selector, Service, ServicePort, WorkloadKind};
 use crate::source::Span;
 
+/// The last parts of keys in which the pods of many applications agree, also of those that are written elsewhere.
+const OF_MANY: &[&str] = &["env", "environment", "heritage", "managed-by", "part-of", "stage", "team", "tier", "track"];
+
 /// The last parts of keys that hold a version, in the spelling with dashes.
 /// Source: https://kubernetes.io/docs/concepts/overview/working-with-objects/common-labels/,
 /// https://helm.sh/docs/chart_best_practices/labels/, and the names that build pipelines use.
@@ -66,7 +69,7 @@ pub struct ReleaseLabel<'c> {
     /// Whether it certainly changes with the next release: it says the same as an image's tag, or is set by a chart or a
     /// controller. Other labels with a version may have been forgotten long ago.
     pub moves: bool,
-    /// Whether the selector has other requirements, and selects no more pods of these manifests by them alone.
+    /// Whether the selector has other requirements that tell an application, and selects no more pods of these manifests by them alone.
     pub dispensable: bool,
     /// The pods that the selector matches now.
     pub workload: Option<WorkloadRef<'c>>,
@@ -172,7 +175,8 @@ impl Cluster<'_> {
             }
             // With all that change it may be the only label that tells these pods from others.
             let lasting = without(&lasting(selector), &wanted);
-            let others = lasting.labels.entries.len() + lasting.expressions.len() > 0;
+            let is_own = |key: &str| !OF_MANY.contains(&key.rsplit('/').next().unwrap_or(key));
+            let others = lasting.labels.entries.iter().any(|it| is_own(&it.key)) || !lasting.expressions.is_empty();
             let around = self.selected_around(from, &lasting);
             let mut beside = around.filter(|(other, ..)| self.may_run_beside(from, *other, workload));
             Some(ReleaseLabel {

@@ -89,7 +89,9 @@ impl Cluster<'_> {
 
     /// Whether all that a budget guards is one pod with data: all that needs them is out while it moves.
     pub fn guards_only_copy(&self, budget: Of<'_, Budget>) -> bool {
-        self.only_pod_of(budget).is_some_and(|it| self.keeps_data(it) || self.sign_of_state(it).is_some())
+        self.only_pod_of(budget).is_some_and(|it| {
+            self.keeps_data(it) || self.held_claims(it).next().is_some() || self.sign_of_state(it).is_some()
+        })
     }
 
     /// The workload of the one pod that a budget guards, if there is no other.
@@ -183,7 +185,17 @@ impl Cluster<'_> {
 
     /// What to do about two budgets over the same pods.
     pub fn overlap_advice(&self, first: Of<'_, Budget>, second: Of<'_, Budget>) -> String {
-        format!("delete `{}` or `{}`, or narrow a selector", second.object.name(), first.object.name())
+        let has_more = |one, other: Of<'_, Budget>| {
+            self.workloads_of_budget(one).any(|it| self.budgets_of(it).all(|budget| budget.id != other.id))
+        };
+        let (wide, narrow) = (second.object.name(), first.object.name());
+        match (has_more(second, first), has_more(first, second)) {
+            (false, false) => format!("delete `{wide}` or `{narrow}`, or narrow a selector"),
+            (true, false) => {
+                format!("narrow the selector of `{wide}`, which guards other pods, too, or delete `{narrow}`")
+            }
+            (_, true) => "narrow a selector: to delete a budget would leave other pods without one".to_owned(),
+        }
     }
 
     /// What to do about a budget whose pods cannot be counted.

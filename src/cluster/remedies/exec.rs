@@ -13,10 +13,22 @@ impl Cluster<'_> {
     /// Whether others of its pod may need a program for as long as they stop. Its shell keeps it there until then.
     pub fn is_kept_for_siblings(&self, process: &Process<'_>) -> bool {
         let container = process.container;
+        let serves_on = |other| self.is_exposed(other) && self.has_hook(other);
         self.containers(container.workload).nth(1).is_some()
-            && container.name() != container.workload.object.name()
+            && (container.name() != container.workload.object.name()
+                || self.containers(container.workload).any(serves_on))
             && !self.is_exposed(container)
             && !self.has_hook(container)
+    }
+
+    /// A repair by which a program stops when it is told to, as far as that is not too early then.
+    pub fn let_stop(&self, process: &Process<'_>, repair: Repair) -> Option<Repair> {
+        let container = process.container;
+        let lacks_delay =
+            self.advice_once_told(container).is_some() || self.is_exposed(container) && self.stops_too_early(container);
+        // The next fix adds a delay, where one can.
+        let gets_delay = || self.add_delay(container, self.thresholds().recommended_delay).is_some();
+        (!self.is_kept_for_siblings(process) && (!lacks_delay || gets_delay())).then(|| repair.risky_if(lacks_delay))
     }
 }
 

@@ -15,6 +15,8 @@ const GAP_ON_NODES: &str = ": each node is without its pod for a moment";
 /// What is left to say where the old pod has to go first.
 const NO_PLACE: &str = "leave it, as long as its anti-affinity and its choice of nodes leave no place for a second pod";
 
+const ON_SERVER: &str = "with `ServerSideApply=true`, Argo CD";
+
 impl Cluster<'_> {
     /// How an update goes on that waits for a port of a node.
     pub fn free_port(&self, workload: WorkloadRef<'_>, pods: i64) -> (String, Option<Repair>) {
@@ -22,6 +24,14 @@ impl Cluster<'_> {
         if self.surges_on_nodes(workload) {
             let (numbers, repair) = workload.stop_old_first(stop_first());
             return (format!("set {numbers}"), repair);
+        }
+        // Its autoscaler counts on more nodes anyway.
+        if pods == 1
+            && self.most_replicas(workload).is_some_and(|(most, _)| most > 1)
+            && !self.is_kept_on_one_node(workload)
+        {
+            let gap = self.stop_first_advice(workload, "");
+            return (format!("keep a node free, or let an autoscaler add one; or put up with a gap: {gap}"), None);
         }
         if pods == 1 && self.needs_more_than_its_port(workload) {
             return (self.stop_first_advice(workload, SO_ALONE), None);
@@ -114,13 +124,14 @@ impl Cluster<'_> {
         }
         let who = match self.server_side_applier(workload) {
             Some(ServerSideApplier::Flux) => "Flux",
-            Some(ServerSideApplier::ArgoCd { .. }) => "with `ServerSideApply=true`, Argo CD",
+            Some(ServerSideApplier::ArgoCd { .. }) => ON_SERVER,
             // The name of the release, and so that of the object, is not known.
             None if self.is_of_chart(workload.object) && self.syncs_of(workload).is_empty() => {
                 return format!(
                     "{advice}; where Helm 4 has installed it, `kubectl patch` has to set the type first, with `rollingUpdate: null`"
                 );
             }
+            None if self.owner.may_sync_on_server && !self.has_own_sync(workload) => ON_SERVER,
             None => return advice,
         };
         let (kubectl, resource) = (kubectl(workload.object), resource(workload.object));

@@ -147,8 +147,17 @@ impl Cluster<'_> {
             self.store_in_pod(workload).is_some()
                 || self.keeps_keys_in_memory(workload)
                 || match self.store_of(workload) {
-                    Some(_) => self.rollouts_of(workload).any(|it| it.surge > 0) && is_on_folder(),
-                    None => self.has_data_in_empty_dir(workload) && self.sign_of_state(workload).is_some(),
+                    Some(store) => {
+                        self.may_miss_its_volume(store)
+                            || self.rollouts_of(workload).any(|it| it.surge > 0) && is_on_folder()
+                    }
+                    None => {
+                        let is_bare_member = workload.is_stateful()
+                            && self.fixed_replicas(workload) == Some(1)
+                            && !self.has_data(workload);
+                        (is_bare_member || self.has_data_in_empty_dir(workload))
+                            && self.sign_of_state(workload).is_some()
+                    }
                 }
         })
     }
@@ -181,7 +190,7 @@ impl Cluster<'_> {
 
     /// The workload whose pods a change replaces.
     fn updated_by(&self, change: &Change) -> Option<WorkloadRef<'_>> {
-        let place = change.base();
+        let place = if let Change::Move { to, .. } = change { to.base } else { change.base() };
         self.workload_at(place).filter(|it| it.template.as_ref().is_some_and(|pod| pod.block.span.contains(place)))
     }
 

@@ -160,7 +160,7 @@ pub(super) fn merge<'s>(
         }
     } else if !patch.is_empty() {
         for (index, item) in old.iter().enumerate() {
-            if deleted.get(index) == Some(&false) && !stays(index) {
+            if deleted.get(index) == Some(&false) && !stays(index) && is_news(&item) {
                 merge.problems.extend(dropped(item, &old, patch, &names));
             }
         }

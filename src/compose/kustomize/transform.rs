@@ -280,7 +280,7 @@ fn made_one<'s>(
         }
         _ if object.is_cluster_wide() => apart.to_owned(),
         _ if object.is_generated() && (are_both_meant || is_generated_here && is_meant_for(object)) => format!(
-            "write `behavior: merge` and `namespace: {}` in the generator, which then adds to the other one",
+            "write `behavior: merge` and `namespace: {}` in the generator, which then adds to the other one, and replaces keys that both have",
             before(first)
         ),
         Some(other) if !is_own(other) && !other.is_generated() => format!(

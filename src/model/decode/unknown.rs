@@ -98,9 +98,11 @@ impl Reader {
         let quotes = wording::quotes(advice.name().into_iter().flat_map(|name| no_strings(name, entry.value)));
         let is_small = advice.name().is_some_and(|name| lacks_capital(name, entry.value));
         let capital = if is_small { ", and its value as the API spells it, with a capital letter" } else { "" };
+        let shape = if let Advice::Write(name) = advice { other_shape(name, entry.value) } else { "" };
         // Where it counts, the API server would refuse the object for these values.
-        let repair =
-            advice.repair(entry.key, entry.value, at.node.text_span()).filter(|_| quotes.is_empty() && !is_small);
+        let repair = advice
+            .repair(entry.key, entry.value, at.node.text_span())
+            .filter(|_| quotes.is_empty() && shape.is_empty() && !is_small);
         let rival = advice.name().filter(|_| matches!(advice, Advice::Write(_))).and_then(|name| rival(at.node, name));
         let repair = repair.filter(|_| rival.is_none());
         let only = rival.map_or(String::new(), |rival| {
@@ -109,7 +111,7 @@ impl Reader {
         // A second one of a name would take the place of the first, and Kustomize refuses both.
         let is_taken = matches!(advice, Advice::Write(name) if at.node.get(name).is_some());
         let once = if is_taken { "; where the same file has that already, make one of the two" } else { "" };
-        self.report(kind, entry.key_span, message, format!("{advice}{only}{quotes}{capital}{once}"), repair);
+        self.report(kind, entry.key_span, message, format!("{advice}{only}{shape}{quotes}{capital}{once}"), repair);
     }
 
     /// Says once what an object has beside its fields that resembles none: mostly settings of a program or a chart.
@@ -227,6 +229,41 @@ fn has_pod_the_same(container: Node<'_>, entry: &Entry<'_>) -> bool {
 /// Whether a security context has fields that only a pod's has.
 fn is_of_pods(context: Node<'_>) -> bool {
     ["fsGroup", "fsGroupChangePolicy", "supplementalGroups", "sysctls"].iter().any(|name| context.get(name).is_some())
+}
+
+/// What else to do with a value that does not have the shape of the field that was meant; empty if it has.
+fn other_shape(name: &str, node: Node<'_>) -> &'static str {
+    const LISTS: &[&str] = &[
+        "accessModes",
+        "args",
+        "command",
+        "env",
+        "envFrom",
+        "hostAliases",
+        "hosts",
+        "imagePullSecrets",
+        "initContainers",
+        "matchExpressions",
+        "paths",
+        "ports",
+        "rules",
+        "tolerations",
+        "topologySpreadConstraints",
+        "volumeMounts",
+        "volumes",
+    ];
+    const MAPPINGS: &[&str] =
+        &["annotations", "labels", "limits", "matchLabels", "nodeSelector", "requests", "resources"];
+    let is_line = |item: Node<'_>| matches!(item.value(), Value::Str(text) if text.trim().contains(' '));
+    match node.value() {
+        Value::Sequence if name == "command" && node.items().next().is_some_and(is_line) => {
+            ", with one program and an item for each of its arguments"
+        }
+        Value::Sequence if MAPPINGS.contains(&name) => ", with `key: value` lines in place of the list",
+        Value::Sequence | Value::Null => "",
+        _ if LISTS.contains(&name) => ", and its value as a list",
+        _ => "",
+    }
 }
 
 /// Whether a field takes one of a few words, all of which begin with a capital letter, and a value does not.

@@ -41,7 +41,8 @@ impl Effect {
             |word: &str| diagnostic.finding.fix.iter().flat_map(|fix| &fix.edits).any(|it| it.text.contains(word));
         match self {
             Self::Hook(words) => {
-                writes("preStop") && charts.iter().any(|chart| parts(chart).all(|part| words.contains(part)))
+                let mut named = charts.iter().filter(|chart| !is_version(chart));
+                writes("preStop") && named.any(|chart| parts(chart).all(|part| words.contains(part)))
             }
             Self::Pods(named) => diagnostic.rule.id == "missing-pdb" && charts.contains(named),
             Self::Cluster(version) => {
@@ -55,6 +56,11 @@ impl Effect {
             Self::Budgets | Self::NoBudgets => diagnostic.rule.id == "missing-pdb" || writes("PodDisruptionBudget"),
         }
     }
+}
+
+/// Whether a folder is called after a version of its chart. The one above it has the name then.
+pub(super) fn is_version(folder: &str) -> bool {
+    !folder.trim_start_matches('v').contains(char::is_alphabetic)
 }
 
 /// What a file may do that has a hook and no whole workload: it is a patch, or values.

@@ -5,7 +5,7 @@ use std::sync::LazyLock;
 use foldhash::HashMap;
 use serde::Deserialize;
 
-use super::{is_within, may_hold_data};
+use super::{is_within, made_of_others, may_hold_data};
 use crate::cluster::ContainerRef;
 use crate::cluster::platform::alone::{election_by_flag, is_in_front};
 use crate::cluster::platform::data;
@@ -93,6 +93,11 @@ impl System {
             && !container.env.iter().any(|entry| self.by_host.contains(&entry.name))
             && !container.words().flatten().any(|word| self.by_host.iter().any(|name| word.contains(name)))
             && spec.is_some_and(|spec| spec.hostname.is_absent() && spec.host_network.or(false) == Some(false))
+    }
+
+    /// Whether the name that it calls its folder after is made of variables, of which one may be the pod's name.
+    pub(super) fn is_named_by_variable(&self, container: ContainerRef<'_>) -> bool {
+        container.env.iter().any(|entry| self.by_host.contains(&entry.name) && made_of_others(entry).is_some())
     }
 
     /// Where an image keeps its data, if a path is where only those of other makers do: a folder, or words for it.
@@ -185,6 +190,8 @@ pub(super) fn system_of(container: ContainerRef<'_>) -> Option<&'static System> 
     let is_other = is_among(&|word| {
         system.without.iter().any(|known| known == word || Some(known.as_str()) == word.split('=').next())
     });
+    let is_set = |(name, value)| container.env.iter().any(|it| it.name == name && it.value.as_deref() == Some(value));
+    let is_other = is_other || system.without.iter().filter_map(|known| known.split_once('=')).any(is_set);
     // An operator may be called after what it looks after.
     let knows_elections = is_among(&|word| election_by_flag(word).is_some());
     (is_started && !is_other && !knows_elections).then_some(system)
