@@ -3,3 +3,6 @@
 - {name: vault, source: "https://developer.hashicorp.com/vault/docs/platform/k8s/helm/run"}
 - {name: vault-enterprise, source: "https://developer.hashicorp.com/vault/docs/platform/k8s/helm/run"}
 - {name: openbao, source: "https://openbao.org/docs/platform/k8s/helm/run/"}
+- {name: openbao-hsm, source: "https://openbao.org/docs/install/"}
+- {name: openbao-hsm-ubi, source: "https://openbao.org/docs/install/"}
+- {name: openbao-ubi, source: "https://openbao.org/docs/install/"}

@@ -27,6 +27,8 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         let workloads: Vec<_> = direct.iter().filter(|(workload, _)| cluster.is_in(*workload, namespace)).collect();
         let Some((_, target)) = workloads.first() else { continue };
         let due = if target.object.group() == "eks.amazonaws.com" { AUTO_MODE_LABEL } else { LABEL };
+        let is_known = target.object.kind.value == "TargetGroupBinding";
+        let other = if is_known { String::new() } else { format!("; EKS Auto Mode reads `{AUTO_MODE_LABEL}` instead") };
         let titles: Vec<String> = workloads.iter().map(|(workload, _)| workload.title()).collect();
         let place = labels
             .get(due)
@@ -45,7 +47,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         .label(format!("no `{due}: enabled`"))
         .because(target.place, "the load balancer's targets are the pods themselves")
         .help(format!(
-            "label the namespace with `{due}: enabled`, if the load balancer's health check passes today: a pod that fails it then never gets Ready"
+            "label the namespace with `{due}: enabled`, if the load balancer's health check passes today: a pod that fails it then never gets Ready{other}"
         ))
         .repair(namespace.object.metadata.block.as_ref().filter(|_| passes).map(|metadata| {
             Repair::risky(format!("label the namespace with `{due}: enabled`"))

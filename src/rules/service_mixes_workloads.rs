@@ -1,4 +1,4 @@
-use crate::cluster::{Cluster, Strangeness};
+use crate::cluster::{Cluster, Strangeness, WorkloadRef};
 use crate::finding::{Finding, Severity};
 use crate::model::{PortRef, Selector};
 use crate::repair::Repair;
@@ -56,7 +56,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
                 let pods = [stranger.workload, stranger.rightful].map(|workload| cluster.template_of(workload));
                 let is_taken = pods.iter().flatten().any(|pod| pod.labels.get(COMPONENT).is_some());
                 let such = if is_taken { String::new() } else { format!(", such as `{COMPONENT}`") };
-                let has_more = cluster.workloads_of_service(service).filter(|it| it.is_long_running()).nth(2).is_some();
+                let has_more = cluster.workloads_of_service(service).filter(WorkloadRef::is_long_running).nth(2).is_some();
                 let more = if has_more { ", and of all others that are to answer," } else { "" };
                 finding.help(format!(
                     "give the pods of {rightful}{more} a label of their own{such}, and add it to this selector alone{IN_TWO_STEPS}"

@@ -1,4 +1,4 @@
-use crate::cluster::{Cluster, Of, ReleaseLabel};
+use crate::cluster::{Cluster, Of, ReleaseLabel, StrategyKind};
 use crate::finding::{Finding, Severity};
 use crate::model::Service;
 use crate::repair::Repair;
@@ -50,6 +50,10 @@ fn finding(cluster: &Cluster, service: Of<'_, Service>, label: &ReleaseLabel<'_>
     }
     match label.workload {
         _ if label.major || cluster.is_only_scraped(service) => finding.severity(Severity::Info),
+        // Its update has the same gap without the label.
+        Some(workload) if fixed.is_none() && cluster.strategy_of(workload) == StrategyKind::Recreate => {
+            finding.severity(Severity::Info)
+        }
         Some(_) if label.moves => finding,
         // An operator makes these pods, and nobody here knows how it replaces them.
         None if label.key.ends_with("/revision") => finding.severity(Severity::Info),

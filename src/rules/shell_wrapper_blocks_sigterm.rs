@@ -90,6 +90,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
 
 /// How the program gets the signal, and the script still does all that it did.
 fn advice(process: &Process<'_>, blocked: Blocked) -> String {
+    const TO_ALL: &str = "let a `trap` pass SIGTERM on to what runs in the background, and `wait` for its end";
     let (entry, command) = (process.entry, process.short_call());
     let pass_on = || {
         // bash leaves all of `cd /app && serve &` to a second shell, which passes nothing on.
@@ -108,6 +109,7 @@ fn advice(process: &Process<'_>, blocked: Blocked) -> String {
             "begin the script with `trap exit TERM` and write `& wait` behind its `sleep`, or make it a CronJob"
                 .to_owned()
         }
+        _ if process.is_one_of_several_jobs() => TO_ALL.to_owned(),
         _ if has_to_stay => pass_on(),
         Frame::Loop => format!("replace the loop with `exec {command}`: the kubelet restarts what ends"),
         Frame::Branch => format!("let each branch end with `exec`, as in `exec {command}`"),
@@ -119,7 +121,7 @@ fn advice(process: &Process<'_>, blocked: Blocked) -> String {
             "let a `trap` pass SIGTERM on to the program that does the work, and `wait` for that".to_owned()
         }
         Frame::Script if process.is_in_background() && (process.starter.is_some() || process.has_work_behind()) => {
-            "let a `trap` pass SIGTERM on to what runs in the background, and `wait` for its end".to_owned()
+            TO_ALL.to_owned()
         }
         Frame::Script if process.is_piped() => format!(
             "let bash run the script, and write `exec {command} > >(…)`, the rest of the pipeline in the brackets; keep variables in front of that, and `2>&1` behind"

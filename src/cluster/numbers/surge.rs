@@ -1,7 +1,6 @@
 //! What keeps a new pod from running beside an old one.
 
-use super::twice::MOST_USERS;
-use super::twice::is_of_system;
+use super::twice::{MOST_USERS, is_of_system};
 use crate::cluster::platform::stores::Data;
 use crate::cluster::relations::select::{Match, matches};
 use crate::cluster::{Cluster, Feature, Need, Obstacle, Of, Reach, RolloutNumbers, StrategyKind, WorkloadRef};

@@ -137,6 +137,11 @@ impl Cluster<'_> {
         let is_idle = is_for_ingress(label)
             && match routes.peek() {
                 Some(_) => !routes.any(|route| if aws { is_alb(route) } else { is_of_google(route) }),
+                // In a cluster, GKE notes on the Service which groups of endpoints it has made.
+                None if !aws && self.is_live(service.id) => {
+                    service.has_balancer()
+                        || service.object.metadata.annotations.get("cloud.google.com/neg-status").is_none()
+                }
                 None => service.has_balancer(),
             };
         (!is_idle).then_some((label, aws))

@@ -91,6 +91,7 @@ impl Cluster<'_> {
     /// them, or a program to finish.
     pub fn needs_its_time(&self, workload: WorkloadRef<'_>) -> bool {
         self.direct_targets(workload).next().is_some()
+            || workload.takes_work()
             || self.containers(workload).any(|it| self.stop_time(it).is_some() || self.slowest_node_check(it).is_some())
     }
 

@@ -133,7 +133,10 @@ impl Cluster<'_> {
         }
         self.containers(workload).chain(self.native_sidecars(workload)).find_map(|container| {
             let system = system_of(container)?;
-            let data = self.data_of(container, system);
+            let data = match self.data_of(container, system) {
+                Data::Missed(_) if self.hides_its_folder(container, system) => Data::Unknown,
+                data => data,
+            };
             Some(Store { system: &system.name, container, waits: system.waits, expendable: system.expendable, data })
         })
     }
@@ -183,15 +186,15 @@ impl Cluster<'_> {
             && self.containers(workload).all(counts_at_once)
     }
 
+    /// Whether a variable names the folder of a server, and only the cluster knows its value.
+    fn hides_its_folder(&self, container: ContainerRef<'_>, system: &System) -> bool {
+        let variables = self.written_variables(container);
+        variables.iter().any(|it| it.text.is_none() && system.variables.iter().any(|name| name == it.name))
+    }
+
     fn data_of<'c>(&'c self, container: ContainerRef<'c>, system: &'static System) -> Data<'c> {
         let volumes = self.template_of(container.workload).map_or(&[][..], |template| &template.spec.volumes);
-        let mut variables = self.written_variables(container);
-        variables.retain(|variable| system.variables.iter().any(|name| name == variable.name));
-        if variables.iter().any(|variable| variable.text.is_none())
-            && (volumes.iter().any(lasts) || container.workload.claim_templates > 0)
-        {
-            return Data::Unknown;
-        }
+        let variables = self.written_variables(container);
         let named = named_folders(container, system, |name| variables.iter().rfind(|it| it.name == name)?.text);
         let usual = system.folders.iter().map(String::as_str).filter(|_| named.is_empty());
         let folders = || named.iter().copied().chain(usual.clone());
@@ -246,16 +249,11 @@ impl Cluster<'_> {
         let Some(volume) = volume else {
             return if container.workload.claim_templates > 0 { Data::Own } else { Data::Unknown };
         };
-        // MinIO's folder is its only argument that is no option.
-        let served = container
-            .container
-            .words()
-            .flatten()
-            .flat_map(str::split_whitespace)
-            .skip_while(|it| *it != "server")
-            .nth(1);
-        let below =
-            named.iter().chain(&served).find_map(|folder| folder.strip_prefix(mount.path.trim_end_matches('/')));
+        let below = named
+            .iter()
+            .copied()
+            .chain(served_folder(container))
+            .find_map(|folder| folder.strip_prefix(mount.path.trim_end_matches('/')));
         let below = below.unwrap_or("").trim_matches('/');
         let workload = container.workload;
         let has_own_node = || {
@@ -345,6 +343,11 @@ fn named_folders<'c>(
     }
     folders.retain(|folder| folder.starts_with('/'));
     folders
+}
+
+/// The folder that MinIO is given, without a flag: `server /data/shop`.
+fn served_folder(container: ContainerRef<'_>) -> Option<&str> {
+    container.container.words().flatten().flat_map(str::split_whitespace).skip_while(|it| *it != "server").nth(1)
 }
 
 /// Whether an argument or a variable of a container names a folder, by whatever name.

@@ -114,6 +114,12 @@ impl Relations {
         let Some(name) = target.and_then(|target| target.name.known()) else { return Vec::new() };
         // KEDA's scaleTargetRef.kind defaults to Deployment; elsewhere it is required.
         let kind = target.and_then(|target| target.kind.known()).map_or("Deployment", String::as_str);
+        // Source: client-go `restmapper/discovery.go`, which knows each kind in small letters, too.
+        let kind = match (from.kind.as_str(), kind) {
+            ("HorizontalPodAutoscaler", "deployment") => "Deployment",
+            ("HorizontalPodAutoscaler", "statefulset") => "StatefulSet",
+            _ => kind,
+        };
         let group = target.and_then(|target| target.api_version.known()).map(|version| group_of(version));
         let named = names.get(kind, name).iter().copied().filter(|&id| {
             !self.incomplete.contains(id)

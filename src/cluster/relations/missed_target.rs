@@ -66,7 +66,14 @@ impl Cluster<'_> {
         let known = self.lookup().named(name).iter().filter_map(|&id| self.object(id));
         let mut named = known.chain(self.objects()).filter(|object| is_target(object)).peekable();
         let exists = named.peek().is_some();
-        if named.any(here) {
+        // Its controller makes a Deployment with the name of a Gateway and that of its class.
+        let makes_it = |it: &Object| {
+            it.kind.value == "Gateway"
+                && it.group() == "gateway.networking.k8s.io"
+                && here(it)
+                && name.strip_prefix(it.name()).is_some_and(|class| ["", "-istio", "-nginx"].contains(&class))
+        };
+        if named.any(here) || self.objects().any(makes_it) {
             return None;
         }
         let beside = |workload: &WorkloadRef<'c>| {

@@ -190,10 +190,16 @@ impl Cluster<'_> {
                 moves: is_set_by_tool(wanted.key)
                     || holds_version(wanted.key)
                         && wanted.value.trim_start_matches('v') != "1.0"
-                        && self.is_of_image(workload, wanted.value),
+                        && self.is_of_image(workload, wanted.value)
+                        && !self.is_line_of_store(workload, wanted.value),
                 workload,
             })
         })
+    }
+
+    /// Whether a version names a line of a database's releases, which stays for years: `16`, `8.0`.
+    fn is_line_of_store(&self, workload: Option<WorkloadRef<'_>>, value: &str) -> bool {
+        value.matches('.').count() < 2 && workload.is_some_and(|it| self.store_of(it).is_some())
     }
 
     /// Whether a value is the version of a workload's image: `2.4.1` of `shop:v2.4.1-alpine`.

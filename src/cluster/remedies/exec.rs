@@ -94,6 +94,16 @@ impl Process<'_> {
         self.starter.map_or_else(|| self.rest().is_some_and(is_left), |starter| starter.in_background)
     }
 
+    /// Whether its script leaves it there beside others, or once for each turn of a loop: `exec` is for one program.
+    pub fn is_one_of_several_jobs(&self) -> bool {
+        let has_several = |script: &str| {
+            let script = script.replace(">&", "").replace("&>", "").replace("&&", ";");
+            let mut behind = script.split('&').skip(1);
+            behind.next().is_some_and(|rest| rest.trim_start().starts_with("done")) || behind.next().is_some()
+        };
+        self.is_in_background() && self.scripts().any(has_several)
+    }
+
     /// Whether it stands behind `&&`.
     pub fn is_in_chain(&self) -> bool {
         let Some(program) = self.entry.command.first() else { return false };

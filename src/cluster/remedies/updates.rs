@@ -15,6 +15,7 @@ const GAP_ON_NODES: &str = ": each node is without its pod for a moment";
 /// What is left to say where the old pod has to go first.
 const NO_PLACE: &str = "leave it, as long as its anti-affinity and its choice of nodes leave no place for a second pod";
 
+/// Who cannot change the type of a strategy by itself.
 const ON_SERVER: &str = "with `ServerSideApply=true`, Argo CD";
 
 impl Cluster<'_> {

@@ -151,13 +151,7 @@ impl Cluster<'_> {
                         self.may_miss_its_volume(store)
                             || self.rollouts_of(workload).any(|it| it.surge > 0) && is_on_folder()
                     }
-                    None => {
-                        let is_bare_member = workload.is_stateful()
-                            && self.fixed_replicas(workload) == Some(1)
-                            && !self.has_data(workload);
-                        (is_bare_member || self.has_data_in_empty_dir(workload))
-                            && self.sign_of_state(workload).is_some()
-                    }
+                    None => self.has_no_lasting_files(workload) && self.sign_of_state(workload).is_some(),
                 }
         })
     }
@@ -170,6 +164,12 @@ impl Cluster<'_> {
                     && !self.has_data(workload)
                     && self.sign_of_state(workload).is_some()
         })
+    }
+
+    /// Whether the only pod of a workload is made for data, and has no place for them that outlives it.
+    fn has_no_lasting_files(&self, workload: WorkloadRef<'_>) -> bool {
+        self.has_data_in_empty_dir(workload)
+            || workload.is_stateful() && self.fixed_replicas(workload) == Some(1) && !self.has_data(workload)
     }
 
     /// Whether the only pod of a workload has an `emptyDir` that looks like its data.
