@@ -29,12 +29,8 @@ pub(super) fn repositories(mut files: Vec<PathBuf>) -> Repositories {
     files.retain(|file| is_for_images(&name_of(file)));
     let build_images = files.iter().any(|file| is_dockerfile(&slashes(file)));
     let all: OnceLock<BTreeMap<PathBuf, Arc<Repository>>> = OnceLock::new();
-    let known: Mutex<HashMap<PathBuf, Option<PathBuf>>> = Mutex::default();
-    let top_of = move |file: &Path| {
-        let folder = file.parent()?;
-        let mut known = known.lock().unwrap_or_else(PoisonError::into_inner);
-        known.entry(folder.to_owned()).or_insert_with(|| context_of(folder)).clone()
-    };
+    let top_above = once_a_path(context_of);
+    let top_of = move |file: &Path| top_above(file.parent()?);
     let near = move |location: &str| {
         if files.is_empty() {
             return None;
@@ -50,21 +46,22 @@ pub(super) fn repositories(mut files: Vec<PathBuf>) -> Repositories {
         let known = listening.entry((folder.to_owned(), interpreter));
         *known.or_insert_with(|| programs::handles_stop(Path::new(folder), interpreter))
     };
-    let (played_in, stoppers_in) = (once_a_folder(called::played_in), once_a_folder(called::stoppers_in));
-    let commands_in = once_a_folder(called::commands_in);
-    let one_node_in = once_a_folder(called::one_node_in);
-    let is_given_up = once_a_folder(retired::is_given_up);
-    let applied_in = Arc::new(once_a_folder(called::applied_in));
+    let (played_in, stoppers_in) = (once_a_path(called::played_in), once_a_path(called::stoppers_in));
+    let commands_in = once_a_path(called::commands_in);
+    let commands_above = once_a_path(move |manifest| called::commands_above(manifest, &commands_in));
+    let one_node_in = once_a_path(called::one_node_in);
+    let one_node_above = once_a_path(move |folder| one_node_in(&context_of(folder)?));
+    let is_given_up = once_a_path(retired::is_given_up);
+    let is_given_up = once_a_path(move |folder| context_of(folder).is_some_and(|top| is_given_up(&top)));
+    let applied_in = Arc::new(once_a_path(called::applied_in));
     let applied_too = Arc::clone(&applied_in);
     let repositories = repositories
         .with_players(move |manifest| called::player_of(Path::new(manifest), &played_in, &*applied_too))
         .with_stoppers(move |manifest, workload| called::stopper_of(Path::new(manifest), workload, &stoppers_in))
-        .with_commands(move |manifest| called::commands_above(Path::new(manifest), &commands_in))
+        .with_commands(move |manifest| commands_above(Path::new(manifest)))
         .with_appliers(move |manifest| called::is_applied(Path::new(manifest), &*applied_in))
-        .with_tellers_of_one_node(move |manifest| one_node_in(&context_of(Path::new(manifest).parent()?)?))
-        .with_given_up(move |manifest| {
-            Path::new(manifest).parent().and_then(context_of).is_some_and(|top| is_given_up(&top))
-        })
+        .with_tellers_of_one_node(move |manifest| one_node_above(Path::new(manifest).parent()?))
+        .with_given_up(move |manifest| Path::new(manifest).parent().is_some_and(&is_given_up))
         .with_old_clusters(old_clusters(makers));
     repositories.with_fillers(|manifest| programs::filler_of(Path::new(manifest))).with_listeners(listens)
 }
@@ -84,12 +81,12 @@ fn old_clusters(files: Vec<PathBuf>) -> impl Fn(&str) -> Option<Version> {
     move |manifest| all.iter().find(|(_, top)| Path::new(manifest).starts_with(top)).map(|(version, _)| *version)
 }
 
-/// Many manifests may be in one folder, or below it.
-fn once_a_folder<T: Clone>(look: impl Fn(&Path) -> T) -> impl Fn(&Path) -> T {
+/// Many findings may be in one manifest, and many manifests in one folder.
+fn once_a_path<T: Clone>(look: impl Fn(&Path) -> T) -> impl Fn(&Path) -> T {
     let known: Mutex<HashMap<PathBuf, T>> = Mutex::default();
-    move |folder| {
+    move |path| {
         let mut known = known.lock().unwrap_or_else(PoisonError::into_inner);
-        known.entry(folder.to_owned()).or_insert_with(|| look(folder)).clone()
+        known.entry(path.to_owned()).or_insert_with(|| look(path)).clone()
     }
 }
 

@@ -29,6 +29,9 @@ pub(super) const PARALLEL_FROM: usize = 32;
 /// From how many bytes on a file is worth several threads: the dump of a cluster.
 const LONG: usize = 4 * 1024 * 1024;
 
+/// From how many objects on their check is, in however few files they are.
+const MANY_OBJECTS: usize = 256;
+
 /// How many files a thread reads before another one may take over: some are a thousand times as long as others.
 const FEW: usize = 32;
 
@@ -206,7 +209,8 @@ pub(super) fn join(files: usize) -> Join<'static> {
 /// How they are done for files of which one may be as long as many.
 pub(super) fn join_for(files: &[File]) -> Join<'static> {
     let is_long = files.iter().any(|file| file.source().len() as usize >= LONG);
-    if is_long { &in_threads } else { join(files.len()) }
+    let has_many = || files.iter().flat_map(File::objects).nth(MANY_OBJECTS).is_some();
+    if is_long || has_many() { &in_threads } else { join(files.len()) }
 }
 
 fn in_threads(first: &mut (dyn FnMut() + Send), second: &mut (dyn FnMut() + Send)) {

@@ -43,10 +43,10 @@ impl Matched {
     /// What is in the file of an object. Objects are numbered file by file.
     pub(in crate::cluster) fn in_file_of(&self, id: u32, objects: &[&Object]) -> &[Fit] {
         let source = |id: u32| at(objects, id).map(|object| object.span.source);
-        let same = |found: &&Fit| source(found.id) == source(id);
+        let same = |found: &Fit| source(found.id) == source(id);
         let (before, behind) = self.found.split_at(self.found.partition_point(|found| found.id < id));
-        let start = before.len() - before.iter().rev().take_while(same).count();
-        let end = before.len() + behind.iter().take_while(same).count();
+        let start = before.partition_point(|found| !same(found));
+        let end = before.len() + behind.partition_point(same);
         self.found.get(start..end).unwrap_or(&[])
     }
 

@@ -25,9 +25,9 @@ pub(super) fn settle(diagnostics: &mut [Diagnostic], repositories: &Repositories
         let may_change = diagnostic.rule.group == Group::Input || diagnostic.rule.id == "probe-command-fails";
         let is_of_form = diagnostic.severity == Severity::Error && may_change;
         // Podman makes manifests of this kind, and hardly anybody writes others for it.
-        let has_pod = file.objects.iter().any(|object| object.kind.value == "Pod");
+        let has_pod = || file.objects.iter().any(|object| object.kind.value == "Pod");
         let filler = || fillers.entry(location).or_insert_with(|| repositories.filler_of(location)).clone();
-        let player = || players.entry(location).or_insert_with(|| repositories.player_of(location)).clone();
+        let player = || has_pod().then(|| repositories.player_of(location))?;
         let mut is_cut = || *cut.entry(location).or_insert_with(|| file.source.text.contains(CUT_OUT));
         let reason = if let Some(script) = substituter(diagnostic, &file.source, repositories) {
             format!("; unless `envsubst` in `{script}` fills it in")
@@ -41,7 +41,7 @@ pub(super) fn settle(diagnostics: &mut [Diagnostic], repositories: &Repositories
             continue;
         } else if let Some(program) = is_of_form.then(filler).flatten() {
             format!("; `{program}` reads this file, and changes it first")
-        } else if let Some(player) = has_pod.then(player).flatten() {
+        } else if let Some(player) = players.entry(location).or_insert_with(player) {
             format!("; this file is for Podman, as `{player}` says")
         } else if *past.entry(folder_of(location)).or_insert_with(|| is_past(&file.source, repositories)) {
             "; the README beside it says that this is no longer in use".to_owned()
