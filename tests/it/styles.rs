@@ -119,7 +119,10 @@ fn styles(content: &str) -> Option<Vec<(&'static str, String)>> {
         }
     }
     let all = json!({"apiVersion": "v1", "kind": "List", "items": objects});
-    let flow: Vec<String> = objects.iter().map(Value::to_string).collect();
+    // Only their List tells the objects of a cluster from manifests that were exported once.
+    let is_dump = content.contains("kind: List") && content.contains("resourceVersion");
+    let flow: Vec<String> =
+        if is_dump { vec![all.to_string()] } else { objects.iter().map(Value::to_string).collect() };
     Some(vec![
         ("YAML with Windows' line ends", content.replace('\n', "\r\n")),
         ("a List in JSON", serde_json::to_string_pretty(&all).ok()?),
