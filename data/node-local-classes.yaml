@@ -5,3 +5,5 @@
 - {name: microk8s-hostpath, source: "https://github.com/canonical/microk8s-core-addons/blob/main/addons/hostpath-storage/storage.yaml"}
 - {name: openebs-hostpath, source: "https://github.com/openebs/dynamic-localpv-provisioner"}
 - {name: topolvm-provisioner, source: "https://github.com/topolvm/topolvm"}
+- {name: lvms-vg1, source: "https://github.com/openshift/lvm-operator"}
+- {name: local-hostpath, source: "https://github.com/openebs/dynamic-localpv-provisioner"}

@@ -13,6 +13,8 @@
 - {flag: wait-before-shutdown, time: seconds, source: "https://haproxy-ingress.github.io/docs/configuration/command-line/#wait-before-shutdown"}
 - {flag: term_timeout, time: duration, source: "https://github.com/GoogleCloudPlatform/cloud-sql-proxy/blob/main/migration-guide.md"}
 - {word: requestacceptgracetimeout, time: seconds, source: "https://doc.traefik.io/traefik/routing/entrypoints/#lifecycle; https://github.com/traefik/traefik/issues/5424 (flags in any case)"}
+- {flag: graceful-shutdown-delay, time: duration, source: "a custom of applications"}
+- {flag: drain-delay, time: duration, source: "a custom of applications"}
 - {word: shutdowndelay, time: duration, source: "a custom of applications, as in `-http.shutdownDelay`"}
 - {variable: MIN_SIGTERM_DELAY, time: duration, source: "https://github.com/GoogleCloudPlatform/cloud-sql-proxy#config-environment-variables (CSQL_PROXY_MIN_SIGTERM_DELAY)"}
 - {variable: MAX_SIGTERM_DELAY, time: duration, source: "https://github.com/GoogleCloudPlatform/cloud-sql-proxy#config-environment-variables (CSQL_PROXY_MAX_SIGTERM_DELAY)"}

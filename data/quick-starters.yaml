@@ -9,4 +9,5 @@
 - {name: nginx, source: "https://nginx.org/"}
 - {name: nginx-unprivileged, source: "https://github.com/nginx/docker-nginx-unprivileged"}
 - {name: oauth2-proxy, source: "https://oauth2-proxy.github.io/oauth2-proxy/"}
+- {name: openresty, source: "https://openresty.org/"}
 - {name: traefik, source: "https://traefik.io/traefik/"}

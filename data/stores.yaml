@@ -17,7 +17,8 @@
 # apart       settings with which, above 1, each server takes a folder of its own there
 # by_host     variables without which the official image calls the folder after its host, which is the pod
 #             Source: docker-library/docs, `rabbitmq/content.md`, "Running the daemon"
-# without     none of these may be among the words of the command, or be set in `env`: other programs of the image, and modes without a folder
+# without     none of these may be among the words of the command, or be set in `env`: other programs of the image, and modes without a folder;
+#             variables in one item count together
 # waits       whether a second one runs on for half a minute or more while it waits for the lock of the first. Those that end at
 #             once may never be seen running.
 # expendable  whether many run it without a volume, and get along with the loss
@@ -103,7 +104,7 @@
 
 - name: Elasticsearch
   images: [elasticsearch]
-  without: ["node.roles=[]"]
+  without: ["node.roles=[]", "node.master=false node.data=false"]
   servers: [elasticsearch]
   folders: [/usr/share/elasticsearch/data, /bitnami/elasticsearch]
   variables: [path.data]
@@ -112,7 +113,7 @@
 
 - name: OpenSearch
   images: [opensearch]
-  without: ["node.roles=[]"]
+  without: ["node.roles=[]", "node.master=false node.data=false"]
   servers: [opensearch]
   folders: [/usr/share/opensearch/data, /bitnami/opensearch]
   variables: [path.data]

@@ -186,6 +186,12 @@ pub struct Cluster<'o> {
     workloads_by_file: OnceLock<HashMap<SourceId, Vec<u32>>>,
     custom_by_folder: OnceLock<ByFolder>,
     unread_by_folder: OnceLock<ByFolder>,
+    /// Those that may be in any namespace have the empty one.
+    workloads_by_namespace: OnceLock<HashMap<String, ByFolder>>,
+    /// The numbers of all objects, sorted by kind and name.
+    by_kind: OnceLock<Vec<u32>>,
+    /// What tells KEDA's HTTP add-on to hold requests back.
+    buffers: OnceLock<Vec<u32>>,
     lookup: OnceLock<Lookup>,
     /// What lies beside the manifests.
     beside: Option<Beside<'o>>,
@@ -193,7 +199,7 @@ pub struct Cluster<'o> {
     entrypoints: OnceLock<HashMap<(u32, u32), Started>>,
     /// Keys of the pods' labels that name a domain.
     label_domains: OnceLock<HashSet<String>>,
-    node_volumes: OnceLock<numbers::twice::NodeVolumes>,
+    volumes: OnceLock<numbers::volumes::Volumes>,
     /// By workload, a budget that just misses its pods.
     stray_budgets: OnceLock<HashMap<u32, u32>>,
     /// The workloads that an autoscaler just misses.
@@ -338,7 +344,10 @@ impl<'o> Cluster<'o> {
             beside: None,
             entrypoints: OnceLock::new(),
             label_domains: OnceLock::new(),
-            node_volumes: OnceLock::new(),
+            volumes: OnceLock::new(),
+            workloads_by_namespace: OnceLock::new(),
+            by_kind: OnceLock::new(),
+            buffers: OnceLock::new(),
             stray_budgets: OnceLock::new(),
             missed_workloads: OnceLock::new(),
             objects,

@@ -67,18 +67,24 @@ pub(super) fn repositories(mut files: Vec<PathBuf>) -> Repositories {
 }
 
 /// Who tells the version of an old cluster that one of some files makes, in the repository of a manifest, or that its chart
-/// is promised for.
+/// or its repository is promised for.
 fn old_clusters(files: Vec<PathBuf>) -> impl Fn(&str) -> Option<Version> {
-    let made = |file: &PathBuf| {
+    let promised = |folder: &Path| versions::promised(&read(&folder.join("README.md"))?);
+    let made = move |file: &PathBuf| {
         let folder = file.parent()?;
         Some(if file.ends_with(CHART) {
-            (versions::promised(&read(&folder.join("README.md"))?)?, folder.to_owned())
+            (promised(folder)?, folder.to_owned())
         } else {
             (versions::too_old(&read(file)?)?, context_of(folder)?)
         })
     };
     let all = LazyLock::new(move || files.iter().filter_map(made).collect::<BTreeSet<_>>());
-    move |manifest| all.iter().find(|(_, top)| Path::new(manifest).starts_with(top)).map(|(version, _)| *version)
+    let promised_in = once_a_path(promised);
+    let promised_above = once_a_path(move |folder| promised_in(&context_of(folder)?));
+    move |manifest| {
+        let made = all.iter().find(|(_, top)| Path::new(manifest).starts_with(top)).map(|(version, _)| *version);
+        made.or_else(|| promised_above(Path::new(manifest).parent()?))
+    }
 }
 
 /// Many findings may be in one manifest, and many manifests in one folder.

@@ -48,12 +48,13 @@ pub(super) fn too_old(text: &str) -> Option<Version> {
     versions.find(|version| !Feature::NativeSleep.is_in(*version))
 }
 
-/// The oldest version that the README of a chart allows, if that has no `preStop.sleep`: "Kubernetes 1.23+".
+/// The oldest version that a README allows, if that has no `preStop.sleep`: "Kubernetes 1.23+".
 pub(super) fn promised(readme: &str) -> Option<Version> {
     let versions = readme.split("Kubernetes").skip(1).filter_map(|rest| {
-        let (sign, rest) = rest.split_once("1.").filter(|(sign, _)| sign.chars().all(|it| " :`*>=v".contains(it)))?;
+        let (sign, rest) = rest.split_once("1.").filter(|(sign, _)| sign.chars().all(|it| " :`*>=≥v".contains(it)))?;
         let behind = rest.trim_start_matches(|it: char| it.is_ascii_digit() || it == '.');
-        let is_open = sign.contains('>') || ["+", " or later", " or newer"].iter().any(|it| behind.starts_with(it));
+        let is_open =
+            sign.contains(['>', '≥']) || ["+", " or later", " or newer"].iter().any(|it| behind.starts_with(it));
         with_minor(rest).filter(|_| is_open)
     });
     versions.min().filter(|version| !Feature::NativeSleep.is_in(*version))

@@ -130,10 +130,13 @@ impl Cluster<'_> {
     /// Whether KEDA's HTTP add-on holds requests back while nothing runs.
     pub fn buffers_requests(&self, autoscaler: Of<'_, Autoscaler>) -> bool {
         let near = |object: &Object| self.distance(object, autoscaler.object) <= Distance::Near;
-        // From version 0.14 of the add-on on, routes are objects of their own.
-        let mut custom = self.relations.custom.iter().filter_map(|&id| self.objects.get(id as usize));
-        custom.any(|custom| custom.kind.value == "InterceptorRoute" && near(custom))
-            || self.all_autoscalers().any(|other| other.kind == AutoscalerKind::HttpScaledObject && near(other.object))
+        let buffers = self.buffers.get_or_init(|| {
+            // From version 0.14 of the add-on on, routes are objects of their own.
+            let is_route = |id: &u32| self.object(*id).is_some_and(|it| it.kind.value == "InterceptorRoute");
+            let older = self.all_autoscalers().filter(|it| it.kind == AutoscalerKind::HttpScaledObject).map(|it| it.id);
+            self.relations.custom.iter().copied().filter(is_route).chain(older).collect()
+        });
+        buffers.iter().filter_map(|&id| self.object(id)).any(near)
     }
 
     /// Whether the cluster's own addon manager looks after a workload.
@@ -261,7 +264,13 @@ impl Cluster<'_> {
 
     /// Other complete workloads in the same namespace that are at most in a neighbouring folder.
     pub fn neighbours_of<'c>(&'c self, object: &'c Object) -> impl Iterator<Item = WorkloadRef<'c>> {
-        self.workloads_near(object).filter(move |workload| self.share_namespace(workload.object, object))
+        let mut ids: Vec<u32> = self.neighbour_ids(object).collect();
+        ids.sort_unstable();
+        ids.dedup();
+        let workloads = ids.into_iter().filter_map(|id| self.workload(id));
+        workloads.filter(move |it| {
+            self.distance(it.object, object) <= Distance::Near && self.share_namespace(it.object, object)
+        })
     }
 
     /// The complete workloads that are at most in a near folder, whatever their namespace.
@@ -385,7 +394,7 @@ impl Cluster<'_> {
         };
         let same = |other: &Of<'_, Namespace>| other.id != namespace.id && other.object.name() == name;
         workload.object.namespace() == Some(name)
-            && !self.linked(&self.all.others, a_namespace).filter(same).any(is_nearer)
+            && !self.linked(self.lookup().named(name), a_namespace).filter(same).any(is_nearer)
     }
 
     pub(in crate::cluster) fn linked<'c, T: 'c>(

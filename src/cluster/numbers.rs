@@ -20,3 +20,4 @@ pub(super) mod spread;
 pub(super) mod stop_time;
 pub(super) mod surge;
 pub(super) mod twice;
+pub(super) mod volumes;

@@ -67,6 +67,17 @@ const WORDS: &[&str] = &[
     "sqlite",
     "jdbc:h2:",
     "LEADER_ELECT",
+    "SESSION_DRIVER",
+    "MQTT_CLIENT_ID",
+    "SCHEDULER",
+    "CRON",
+    // For those that change their database when they start.
+    "MIGRAT",
+    "DDL_AUTO",
+    "FLYWAY",
+    "LIQUIBASE",
+    // Where nginx says that it runs.
+    "nginx.pid",
     // Where PostgreSQL keeps its data.
     "PGDATA",
 ];

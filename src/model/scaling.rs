@@ -85,6 +85,8 @@ pub struct VerticalAutoscaler {
     pub policy: Option<Spanned<()>>,
     /// `spec.updatePolicy.updateMode`
     pub update_mode: Field<String>,
+    /// Whether `spec.resourcePolicy` has `mode: Off` for all containers.
+    pub is_off: bool,
     /// `spec.updatePolicy.minReplicas`
     pub min_replicas: Field<i64>,
 }

@@ -110,7 +110,7 @@ impl Route {
 pub struct Backend {
     /// The Service's name.
     pub service: Spanned<String>,
-    /// The port of the Service, where an Ingress or a route of the Gateway API names one.
+    /// The port of the Service, where an Ingress or a route of the Gateway API sends clients to one.
     pub port: Field<PortRef>,
     /// The Service's namespace, where the kind has one (`HTTPRoute`).
     pub namespace: Option<String>,
@@ -154,6 +154,8 @@ pub struct PersistentVolume {
     pub of_node: bool,
     /// Whether any node can mount it at any time, whatever its access mode: `nfs` and its like.
     pub of_network: bool,
+    /// `spec.claimRef`: the name of the claim that it is kept for, and its namespace.
+    pub kept_for: Option<(String, Option<String>)>,
     /// Terms of `nodeAffinity.required`, each a list of requirements: from which nodes it can be reached.
     pub node_terms: Vec<Vec<Expression>>,
 }

@@ -50,6 +50,8 @@ pub struct Workload {
     pub job_metadata: Metadata,
     /// `ttlSecondsAfterFinished` of a Job, or of a CronJob's Jobs.
     pub time_to_live: Field<i64>,
+    /// `successfulJobsHistoryLimit` of a CronJob.
+    pub kept_jobs: Field<i64>,
     /// `activeDeadlineSeconds` of a Job, or of a CronJob's Jobs.
     pub active_deadline: Field<i64>,
     /// `backoffLimit` of a Job, or of a CronJob's Jobs.

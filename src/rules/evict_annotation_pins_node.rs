@@ -16,12 +16,17 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         .label("holds its node")
         .about(workload.subject());
         let budget = cluster.budgets_of(workload).next().filter(|_| replicas.is_some_and(|replicas| replicas >= 2));
-        let blocks =
-            budget.and_then(|budget| cluster.budget_at_minimum(budget)).is_some_and(|numbers| numbers.allowed == 0);
+        let numbers = budget.and_then(|budget| cluster.budget_at_minimum(budget));
+        let blocks = numbers.as_ref().is_some_and(|numbers| numbers.allowed == 0);
+        let is_loose = numbers.is_some_and(|numbers| numbers.allowed > numbers.desired);
         out.push(match budget {
             Some(_) if cluster.minds_eviction(workload) => {
                 finding.help("remove the annotation, if no work and no data are lost when a pod stops")
             }
+            Some(budget) if is_loose => finding.help(format!(
+                "let {} allow one eviction at a time, then remove the annotation: as it is, most pods may go at once",
+                budget.title()
+            )),
             Some(budget) => finding
                 .because(
                     budget.object.title(),

@@ -56,8 +56,9 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
             .label(format!("from {since} on"))
             .help(format!("write `apiVersion: {instead}`")),
         };
-        // What runs today has never been under it.
-        let is_untried = matches!(object.object.body, Body::Autoscaler(_) | Body::Budget(_));
+        // What runs today has never been under it, a job has never run, and somebody made the Secret by hand.
+        let is_untried = matches!(object.object.body, Body::Autoscaler(_) | Body::Budget(_))
+            || matches!(kind, "CronJob" | "Job" | "Secret");
         finding.repair =
             finding.repair.filter(|_| !cluster.would_harm_once_served(object)).map(|it| it.risky_if(is_untried));
         out.push(finding.about(object.subject()));
@@ -102,7 +103,11 @@ fn changes(object: &Object, api_version: &str) -> Cow<'static, str> {
     if let (Body::Workload(workload), "extensions/v1beta1" | "apps/v1beta1") = (&object.body, api_version) {
         // Older versions made a selector of the labels.
         let template = workload.template.as_ref().filter(|_| workload.selector.is_none());
-        return template.map_or(Cow::Borrowed(""), |template| format!(", and {}", select_own(&template.labels)).into());
+        let selector = template.map(|template| format!(", and {}", select_own(&template.labels))).unwrap_or_default();
+        let waited = workload.strategy.kind.is_absent() && matches!(object.kind.as_str(), "DaemonSet" | "StatefulSet");
+        let strategy =
+            if waited { "; its default `updateStrategy` was `OnDelete`, and is `RollingUpdate`" } else { "" };
+        return format!("{selector}{strategy}").into();
     }
     let by_default = matches!(&object.body, Body::Webhooks(all) if all.iter().any(|it| it.failure_policy.is_absent()));
     let changes = match (object.kind.value.as_str(), api_version) {

@@ -25,6 +25,16 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
             None => (" or longer", "only nodes with a ready pod get requests".to_owned()),
         };
         let enough = takes.saturating_add(cluster.thresholds().minimum_delay);
+        let advice = cluster.longer_delay_advice(container, enough);
+        let (help, repair) = match cluster.checks_traffic_port(service) {
+            Some(key) => (
+                format!(
+                    "let the load balancer ask the `healthCheckNodePort` by HTTP (`{key}`): at the port for traffic a pod that waits still answers; then {advice}"
+                ),
+                None,
+            ),
+            None => (advice, cluster.lengthen_delay(container, enough)),
+        };
         let mut finding = Finding::at(
             container.hook_place().unwrap_or_else(|| container.title()),
             format!(
@@ -35,8 +45,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         )
         .label(label)
         .because(check.place, why)
-        .help(cluster.longer_delay_advice(container, enough))
-        .repair(cluster.lengthen_delay(container, enough))
+        .help(help).repair(repair)
         .about(container.subject());
         if check.seconds.is_none() {
             finding = finding.severity(Severity::Info);

@@ -10,6 +10,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         let Some(since) = image.cuts_requests_until() else { continue };
         if container.only_waits()
             || cluster.has_stand_in_image(container)
+            || cluster.stops_by_shell(container)
             || quits_and_waits(cluster, container, &image)
             || container.lifecycle.as_ref().is_some_and(|lifecycle| !lifecycle.stop_signal.is_absent())
         {
@@ -32,7 +33,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
             ),
         )
         .label("SIGTERM cuts requests that are under way")
-        .help(match pid_file(&image) {
+        .help(match pid_file(&image).map(|usual| cluster.pid_file_of_nginx(container).unwrap_or(usual)) {
             Some(file) => format!(
                 "use nginx {since} or later, or quit and wait: `sleep {delay}; nginx -s quit; while [ -e {file} ]; do sleep 1; done`{grace}"
             ),

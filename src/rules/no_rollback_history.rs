@@ -15,7 +15,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
             )
             .label("nothing to go back to")
             .help("remove the line: 10 revisions are the default")
-            .repair(workload.spec.as_ref().map(|spec| {
+            .repair(workload.spec.as_ref().filter(|_| !cluster.is_delivered()).map(|spec| {
                 // Older API servers refuse to change it in a StatefulSet.
                 let repair = Repair::safe("remove `revisionHistoryLimit: 0`").risky_if(workload.is_stateful());
                 repair.remove(spec.span, &["revisionHistoryLimit"])

@@ -1,5 +1,9 @@
 use crate::cluster::{Cluster, Unstartable};
 use crate::finding::Finding;
+use crate::hook::split_words;
+
+const BY_KUBELET: &str =
+    "let the kubelet ask, by `httpGet`, `tcpSocket` or `grpc`, or call a program that the image has";
 
 pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
     for container in cluster.all_containers().filter(|container| container.workload.is_long_running()) {
@@ -14,13 +18,18 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
             Unstartable::SeveralWords => (
                 "takes a whole command line for the name of a program".to_owned(),
                 "no shell reads this",
-                "write each word as an item of `command`, or put `sh` and `-c` in front of the line",
+                match (split_words(&[program]).is_some(), cluster.lacks_sh(container)) {
+                    (true, false) => "write each word as an item of `command`",
+                    (true, true) => {
+                        "write each word as an item of `command`, if the image has that program: it has hardly any"
+                    }
+                    (false, false) => "put `sh` and `-c` in front of the line",
+                    (false, true) => BY_KUBELET,
+                },
             ),
-            Unstartable::NotInImage => (
-                format!("runs `{program}`, which its image does not have"),
-                "cannot be started",
-                "let the kubelet ask, by `httpGet`, `tcpSocket` or `grpc`, or call a program that the image has",
-            ),
+            Unstartable::NotInImage => {
+                (format!("runs `{program}`, which its image does not have"), "cannot be started", BY_KUBELET)
+            }
         };
         let name = container.name();
         let message = format!("container `{name}` is never Ready, and no update ends: its {of} probe {cause}");

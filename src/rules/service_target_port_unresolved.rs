@@ -72,11 +72,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
                 // Something may put a proxy for the login into the pod, and the fix would lead around that.
                 let guards = name.contains("auth") || name.contains("proxy");
                 // A port without a name is as likely to be the one.
-                let has_nameless = cluster.containers(workload).any(|it| {
-                    it.ports.iter().any(|port| {
-                        port.name.is_absent() && port.protocol.known().map_or("TCP", String::as_str) == protocol
-                    })
-                });
+                let has_nameless = cluster.has_nameless_port(workload, protocol);
                 let candidates = if has_nameless && candidates.len() == 1 { &[] } else { candidates.as_slice() };
                 let is_unfit = matches!(candidates, [only] if cluster.is_for_something_else(service, name, only));
                 Finding::at(

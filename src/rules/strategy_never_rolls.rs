@@ -1,4 +1,4 @@
-use crate::cluster::Cluster;
+use crate::cluster::{Cluster, Obstacle, after_saving};
 use crate::finding::Finding;
 use crate::model::WorkloadKind;
 
@@ -9,8 +9,15 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         {
             continue;
         }
-        let is_alone = cluster.may_run_twice(workload).obstacle().is_some_and(|obstacle| obstacle.harms());
-        let strategy = if is_alone { " and `strategy: {type: Recreate}`" } else { "" };
+        let obstacle = cluster.may_run_twice(workload).obstacle();
+        let is_alone = obstacle.as_ref().is_some_and(Obstacle::harms);
+        let needs_room =
+            obstacle.as_ref().is_some_and(Obstacle::is_of_each_pod) || cluster.keeps_apart(workload).is_some();
+        let strategy = match (is_alone, needs_room) {
+            (true, _) => " and `strategy: {type: Recreate}`",
+            (false, true) => " and `strategy: {rollingUpdate: {maxSurge: 0, maxUnavailable: 1}}`",
+            (false, false) => "",
+        };
         // A Deployment takes a ReplicaSet over that has the labels of its pods itself, and no other kind.
         let old = match workload.kind {
             WorkloadKind::ReplicaSet if is_alone => "; delete the ReplicaSet first",
@@ -18,13 +25,14 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
             _ if is_alone => ", and its pods' labels as `selector.matchLabels`; delete the old controller first",
             _ => ", and its pods' labels as `selector.matchLabels`; then delete the old controller",
         };
+        let step = format!("write `kind: Deployment` with `apiVersion: apps/v1`{strategy}{old}");
         out.push(
             Finding::at(
                 workload.object.kind.place(),
                 format!("{} never updates its pods: a changed template holds for new ones only", workload.title()),
             )
             .label("no rolling update")
-            .help(format!("write `kind: Deployment` with `apiVersion: apps/v1`{strategy}{old}"))
+            .help(if cluster.store_in_pod(workload).is_some() { after_saving(&step) } else { step })
             .about(workload.subject()),
         );
     }

@@ -74,6 +74,7 @@ fn is_deleted_on_success(workload: WorkloadRef<'_>) -> bool {
     let policy = |key: &str, wanted: &str| annotations.value(key).is_some_and(|value| value.contains(wanted));
     matches!(workload.kind, WorkloadKind::Job | WorkloadKind::CronJob)
         && (!workload.time_to_live.is_absent()
+            || workload.kept_jobs.known() == Some(&0)
             || matches!(annotations.value("helm.sh/hook"), Some("pre-delete" | "post-delete"))
             || policy("helm.sh/hook-delete-policy", "hook-succeeded")
             || policy("argocd.argoproj.io/hook-delete-policy", "HookSucceeded"))

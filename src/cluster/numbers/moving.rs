@@ -72,7 +72,9 @@ impl Cluster<'_> {
         let Some(class) = class else { return Reach::Everywhere };
         let provisioner = self.provisioner_of(class);
         let known = PROVISIONERS.iter().find(|row| provisioner == Some(&row.name)).map(|row| row.reach);
-        let is_local = || holds(&NODE_LOCAL_CLASSES, class) || self.node_volumes().classes.contains(class);
+        let is_local = || {
+            holds(&NODE_LOCAL_CLASSES, class) || !class.is_empty() && self.volumes().of_nodes.classes.contains(class)
+        };
         known.unwrap_or_else(|| if is_local() { Reach::Node } else { Reach::Everywhere })
     }
 

@@ -26,7 +26,10 @@ impl Cluster<'_> {
             let mut images = OWN_DELAYS.iter().filter_map(|row| row.image.as_deref());
             images.any(|pattern| matches(pattern, image.repository))
         });
-        let is_trapped = || container.container.words().flatten().any(traps_with_delay);
+        let is_trapped = || {
+            let script = self.process_of(container).and_then(|process| process.entry.file.as_deref());
+            container.container.words().flatten().chain(script).any(traps_with_delay)
+        };
         let least = Duration::from_secs(self.thresholds.minimum_delay.unsigned_abs());
         let is_configured =
             || self.mounted_files(container).iter().any(|file| sets_delay(&file.path, &file.text.value, least));
@@ -134,12 +137,12 @@ fn delay_of_variable(name: &str) -> Option<&'static OwnDelay> {
     OWN_DELAYS.iter().find(|row| row.variable.as_deref().is_some_and(|known| name.contains(known)))
 }
 
-/// Whether a file of settings lets Traefik, Caddy, CoreDNS or HAProxy go on accepting requests after the stop signal.
+/// Whether a file of settings lets Traefik, Caddy, CoreDNS, Quarkus or HAProxy go on accepting requests after the stop signal.
 fn sets_delay(path: &str, text: &str, least: Duration) -> bool {
     let (keys, unit): (&[&str], _) = if path.ends_with("haproxy.cfg") {
         (&["grace "], "ms")
     } else {
-        (&["requestAcceptGraceTimeout", "shutdown_delay", "lameduck "], "s")
+        (&["requestAcceptGraceTimeout", "shutdown_delay", "lameduck ", "quarkus.shutdown.delay"], "s")
     };
     let mut times = text.lines().filter_map(|line| keys.iter().find_map(|key| line.trim_start().strip_prefix(key)));
     times.any(|time| lasts(time.split('#').next().unwrap_or(time), unit, least))

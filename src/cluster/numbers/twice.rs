@@ -1,14 +1,10 @@
 //! Whether two pods of a workload may run at once: beside one another for good, or while one replaces the other.
 
 use std::cell::LazyCell;
-use std::collections::HashSet;
 
 use crate::cluster::platform::stores::{Data, Store};
-use crate::cluster::{Cluster, Distance, HeldClaim, Of, Reach, StrategyKind, WorkloadRef};
-use crate::model::{
-    Amount, Body, Object, PersistentVolume, PersistentVolumeClaim, PodSpec, Service, Spanned, Storage, Volume,
-    WorkloadKind, names_file_system, never_attaches,
-};
+use crate::cluster::{Cluster, Distance, HeldClaim, Of, StrategyKind, WorkloadRef};
+use crate::model::{Amount, PodSpec, Service, Spanned, Storage, Volume, WorkloadKind};
 use crate::source::Span;
 
 /// Whether two pods of a workload may run at once.
@@ -105,7 +101,8 @@ impl<'c> Obstacle<'c> {
     pub fn condition(&self) -> &'static str {
         match self.need {
             Need::Claim(_) | Need::HostPort(_) | Need::Device(_) => "once a second pod can run beside it",
-            Need::Folder(_) | Need::Data => "if its members copy their data",
+            Need::Folder(_) => "with a volume for each pod, and if its members copy their data",
+            Need::Data => "if its members copy their data",
             Need::Lead => "with leader election",
             Need::Volume | Need::Mode => "if several pods may write to its volume",
             Need::State => "if its pods share their state",
@@ -133,8 +130,13 @@ impl Cluster<'_> {
         }
         // An autoscaler may never have asked for the second one.
         let is_store = LazyCell::new(|| self.store_of(workload).is_some());
+        // A disk or a folder without a claim has no access mode, by which somebody has said that several may write.
+        let is_inline = |perhaps: &Obstacle<'_>| {
+            let mut volumes = self.template_of(workload).into_iter().flat_map(|it| &it.spec.volumes);
+            volumes.any(|volume| volume.place.place() == perhaps.place && volume.storage != Storage::Claim)
+        };
         let is_untried = |perhaps: &Obstacle<'_>| {
-            if matches!(perhaps.need, Need::State | Need::Other | Need::Turn) || *is_store {
+            if matches!(perhaps.need, Need::State | Need::Other | Need::Turn) || *is_store || is_inline(perhaps) {
                 !self.asks_for_several(workload)
             } else {
                 !self.runs_several(workload)
@@ -360,61 +362,12 @@ impl Cluster<'_> {
         });
         unknown.map(|claim| claim.block.place())
     }
-
-    /// Whether the volume behind a claim is a folder of one node, where all pods of the claim run.
-    pub(in crate::cluster) fn is_node_local(&self, claim: Of<'_, PersistentVolumeClaim>) -> bool {
-        self.reach_of(claim.storage_class.known().map(String::as_str)) == Reach::Node
-            || claim.volume.known().is_some_and(|name| self.node_volumes().names.contains(name))
-    }
-
-    /// Whether the volume behind a claim is a network's file system. No node holds it, so its access mode is a word only.
-    /// Source: kubernetes `pkg/volume/nfs/nfs.go`: such a volume is mounted, and never attached.
-    pub(in crate::cluster) fn is_of_network(&self, claim: Of<'_, PersistentVolumeClaim>) -> bool {
-        let class = claim.storage_class.known();
-        let named = claim.volume.known();
-        let mut volumes = self.linked(&self.all.others, a_volume).filter(|volume| volume.of_network);
-        // Nothing makes more volumes of such a class.
-        let is_all_by_hand = |class: &String| {
-            let own = self.linked(&self.all.others, a_volume).filter(|it| it.storage_class.known() == Some(class));
-            ["", "manual"].contains(&class.as_str()) && own.map(|volume| volume.of_network).min() == Some(true)
-        };
-        class.is_some_and(|class| {
-            names_file_system(class)
-                || named.is_none() && is_all_by_hand(class)
-                || self.provisioner_of(class).is_some_and(|it| never_attaches(it))
-        }) || named.is_some_and(|name| volumes.any(|volume| volume.object.name() == name))
-    }
-
-    /// The volumes of nodes that are among the manifests.
-    pub(in crate::cluster) fn node_volumes(&self) -> &NodeVolumes {
-        self.node_volumes.get_or_init(|| {
-            let volumes = self.linked(&self.all.others, a_volume);
-            let of_node = volumes.filter(|volume| volume.of_node);
-            of_node.fold(NodeVolumes::default(), |mut made, volume| {
-                made.names.insert(volume.object.name().to_owned());
-                made.classes.extend(volume.storage_class.known().filter(|class| !class.is_empty()).cloned());
-                made
-            })
-        })
-    }
 }
 
 /// Whether a pod may write to a volume where the next one does.
 pub(super) fn writes(spec: &PodSpec, volume: &Volume) -> bool {
     let mut mounts = spec.containers.iter().flat_map(|container| &container.mounts);
     mounts.any(|mount| mount.volume.as_ref() == volume.name.known() && !mount.read_only && !mount.by_pod)
-}
-
-fn a_volume(object: &Object) -> Option<&PersistentVolume> {
-    if let Body::Volume(body) = &object.body { Some(body) } else { None }
-}
-
-/// The volumes among the manifests that are folders of a node.
-#[derive(Default)]
-pub(in crate::cluster) struct NodeVolumes {
-    pub(in crate::cluster) names: HashSet<String>,
-    /// The storage classes by which claims ask for them.
-    pub(in crate::cluster) classes: HashSet<String>,
 }
 
 /// Whether a resource is one of few on a node. Devices that every pod may open are counted in hundreds, and parts of a

@@ -143,8 +143,13 @@ impl Cluster<'_> {
             (workload.is_sole || self.said_sole.contains(&workload.id))
                 .then(|| (one.place(), "a comment wants one pod only"))
         };
+        let mapped = || {
+            let mut variables = self.containers(workload).flat_map(|container| self.mapped_variables(container));
+            variables.find_map(|(place, name, value)| Some((place, sign_in_variable(name, value)?)))
+        };
         self.containers(workload)
             .find_map(sign_in)
+            .or_else(mapped)
             .or_else(|| Some((self.uncounted_gpu(workload)?, "one pod may take all the memory of a GPU")))
             .or_else(said)
             .or_else(address)
@@ -158,19 +163,25 @@ impl Cluster<'_> {
     /// Whether a new pod changes the schema of its database when it starts, with which an old one may not work.
     pub(in crate::cluster) fn migrates(&self, workload: WorkloadRef<'_>) -> bool {
         let Some(PodTemplate { spec, .. }) = self.template_of(workload) else { return false };
+        let mut mapped = self.containers(workload).flat_map(|container| self.mapped_variables(container));
         spec.containers.iter().chain(&spec.init_containers).any(|container| {
             let words = || container.words().flatten().flat_map(str::split_whitespace);
-            let switches = container.env.iter().filter(|it| is_on(it)).map(|variable| variable.name.as_str());
-            words().chain([container.name()]).chain(switches).any(|word| {
-                has_part(word, MIGRATIONS) && (has_part(word, &["and", "then"]) || !has_part(word, WITHOUT))
-            }) || words().zip(words().skip(1)).any(|pair| matches!(pair, ("db", "upgrade") | (_, "db:prepare")))
-        })
+            words().chain([container.name()]).any(names_migration)
+                || words()
+                    .zip(words().skip(1))
+                    .any(|pair| matches!(pair, ("db", "upgrade" | "push") | (_, "db:prepare")))
+                || container
+                    .env
+                    .iter()
+                    .any(|it| it.value.as_ref().is_some_and(|value| asks_to_migrate(&it.name, value)))
+        }) || mapped.any(|(_, name, value)| asks_to_migrate(name, value))
     }
 
     /// Whether the pods of a workload form a group that may refuse a member of another version.
+    /// Source: <https://www.keycloak.org/server/update-compatibility>
     pub(in crate::cluster) fn takes_one_version(&self, workload: WorkloadRef<'_>) -> bool {
         let mut images = self.containers(workload).filter_map(|container| container.container.image());
-        images.any(|image| ["flink", "hazelcast", "ignite"].contains(&Image::parse(image).name))
+        images.any(|image| ["flink", "hazelcast", "ignite", "keycloak"].contains(&Image::parse(image).name))
     }
 
     /// Where something says that a pod keeps what it knows to itself, so that a second one would answer otherwise.
@@ -192,9 +203,19 @@ impl Cluster<'_> {
     }
 }
 
-/// Whether a variable switches on what it is called after.
-fn is_on(variable: &EnvVar) -> bool {
-    variable.value.as_deref().is_some_and(|value| ["1", "true", "yes"].iter().any(|on| value.eq_ignore_ascii_case(on)))
+/// Whether a value switches on what its variable is called after.
+fn is_on(value: &str) -> bool {
+    ["1", "true", "yes"].iter().any(|on| value.eq_ignore_ascii_case(on))
+}
+
+fn names_migration(word: &str) -> bool {
+    has_part(word, MIGRATIONS) && (has_part(word, &["and", "then"]) || !has_part(word, WITHOUT))
+}
+
+/// Whether a variable lets a program, or Hibernate in it, change the schema.
+fn asks_to_migrate(name: &str, value: &str) -> bool {
+    is_on(value) && names_migration(name)
+        || name.ends_with("DDL_AUTO") && matches!(value, "update" | "create" | "create-drop")
 }
 
 /// Whether a name has one of some words, in whatever capitals.
@@ -203,11 +224,11 @@ fn has_part(name: &str, words: &[&str]) -> bool {
 }
 
 /// Why a variable is for one pod.
-fn sign_in_variable(variable: &EnvVar) -> Option<&'static str> {
-    match (variable.name.as_str(), variable.value.as_deref()?) {
+fn sign_in_variable(name: &str, value: &str) -> Option<&'static str> {
+    match (name, value) {
         ("SESSION_DRIVER", "file") => Some("each of its pods has sessions of its own"),
         ("MQTT_CLIENT_ID", id) if !id.contains('$') => Some("a broker keeps one connection for each client's id"),
-        (name, _) if is_on(variable) && has_part(name, CLOCKS) && !has_part(name, WITHOUT) => {
+        _ if is_on(value) && has_part(name, CLOCKS) && !has_part(name, WITHOUT) => {
             Some("each of its pods may start what is due")
         }
         _ => None,
@@ -265,7 +286,7 @@ fn sign_in(container: ContainerRef<'_>) -> Option<(Span, &'static str)> {
         of.is_some_and(|of| format!("_{}_", own.name().replace('-', "_")).contains(&format!("_{of}_")))
     };
     let told = || Some((own.env.iter().find(counts_one)?.place, "it is told that it is the only one"));
-    let set = || own.env.iter().find_map(|variable| Some((variable.place, sign_in_variable(variable)?)));
+    let set = || own.env.iter().find_map(|it| Some((it.place, sign_in_variable(&it.name, it.value.as_ref()?)?)));
     sole.map(|(.., why)| (container.title(), *why)).or_else(told).or_else(set)
 }
 

@@ -50,6 +50,7 @@ impl Of<'_, VerticalAutoscaler> {
     pub fn evicts_when(&self) -> Option<&'static str> {
         let resized = "its size should change";
         match self.update_mode.known().map(String::as_str) {
+            _ if self.is_off => None,
             None => self.update_mode.is_absent().then_some(resized),
             Some("Auto" | "Recreate") => Some(resized),
             Some("InPlaceOrRecreate") => Some("its size should change and its node has no room for that"),

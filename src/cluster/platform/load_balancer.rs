@@ -110,6 +110,20 @@ impl Cluster<'_> {
         services.filter_map(|service| Some((service, self.node_check(service)?))).max_by_key(|(_, check)| check.seconds)
     }
 
+    /// The annotation for the port of a load balancer's checks, where these go to the port for traffic. There a pod that
+    /// terminates answers them until it stops, however long it waits.
+    pub fn checks_traffic_port(&self, service: Of<'_, Service>) -> Option<&'static str> {
+        let annotations = &service.object.metadata.annotations;
+        CHECKS.iter().find_map(|row| {
+            let port = row.port.as_deref()?;
+            let is_for_traffic = match &row.traffic_port {
+                Some(word) => annotations.value(port) == Some(word.as_str()),
+                None => annotations.get(port).is_none() && annotations.get(&row.interval).is_some(),
+            };
+            is_for_traffic.then_some(port)
+        })
+    }
+
     /// How a Service's load balancer checks the nodes, when it sends only to nodes that have a ready pod.
     pub fn node_check(&self, service: Of<'_, Service>) -> Option<NodeCheck> {
         let policy = service.external_traffic_policy.set().filter(|policy| policy.value == "Local")?;
@@ -262,6 +276,10 @@ struct Row {
     failures: String,
     #[serde(default)]
     defaults: Option<[i64; 2]>,
+    #[serde(default)]
+    port: Option<String>,
+    #[serde(default)]
+    traffic_port: Option<String>,
     #[cfg_attr(not(test), expect(dead_code, reason = "for readers of the list"))]
     source: String,
 }

@@ -82,6 +82,12 @@ impl Cluster<'_> {
         words.chain(variables).chain(entries.chain(files).map(|text| (text.place(), text.value.as_str()))).collect()
     }
 
+    /// The file that a container's own `nginx.conf` names for the number of the process.
+    pub fn pid_file_of_nginx(&self, container: ContainerRef<'_>) -> Option<&str> {
+        let settings = self.mounted_files(container).into_iter().find(|file| file.path.ends_with("/nginx.conf"))?;
+        settings.text.value.lines().find_map(|line| Some(line.trim().strip_prefix("pid ")?.split_once(';')?.0.trim()))
+    }
+
     /// The variables of a container; of two with one name the later one holds.
     pub(in crate::cluster) fn written_variables<'c>(&'c self, container: ContainerRef<'c>) -> Vec<Variable<'c>> {
         let written = container.container;

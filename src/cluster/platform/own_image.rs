@@ -30,7 +30,7 @@ const COMMITS: &[&str] = &["SHA", "COMMIT", "REVISION", "BUILD"];
 const VENDORED: &[&str] = &["vendor", "third_party", "third-party"];
 
 /// Official images with Debian or Ubuntu, unless their tag names something else.
-const OF_DEBIAN: &[&str] = &["debian", "ubuntu", "eclipse-temurin", "golang", "node", "python", "ruby"];
+const OF_DEBIAN: &[&str] = &["debian", "ubuntu", "eclipse-temurin", "golang", "nginx", "node", "python", "ruby"];
 /// What their tags name then, or releases with another dash than those of today.
 const OTHER_SYSTEMS: &[&str] = &[
     "alpine",
@@ -247,7 +247,7 @@ pub(super) fn start(recipe: &Dockerfile, base: &Image<'_>) -> Option<(u32, Vec<S
     }
 }
 
-fn has_dash(base: &Image<'_>) -> bool {
+pub(super) fn has_dash(base: &Image<'_>) -> bool {
     let tag = base.tag.unwrap_or("");
     OF_DEBIAN.iter().any(|name| base.is_official(name)) && !OTHER_SYSTEMS.iter().any(|part| tag.contains(part))
 }

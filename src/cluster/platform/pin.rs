@@ -103,7 +103,7 @@ impl Cluster<'_> {
         volumes.iter().any(|volume| matches!(&volume.storage, Storage::HostPath(path) if !is_of_system(path)))
             || self.has_node_local_claim(workload)
             || self.node_local_claims(workload).is_some()
-            || workload.claim_templates > 0 && !self.node_volumes().names.is_empty()
+            || workload.claim_templates > 0 && !self.volumes().of_nodes.names.is_empty()
     }
 
     /// The claim of a workload whose volume is a folder of one node.

@@ -5,6 +5,7 @@ use std::cell::LazyCell;
 use super::beside::OwnScript;
 use super::data::{OFFICIAL, PACKAGE_MANAGERS, holds};
 use super::mounted::file_at;
+use super::own_image::has_dash;
 use crate::cluster::{Cluster, ContainerRef, Image};
 use crate::hook::{self, Entrypoint, File, Frame, Pid1};
 use crate::model::{EnvVar, Field, Spanned, WorkloadKind};
@@ -307,14 +308,20 @@ impl Cluster<'_> {
                 || self.own_recipe(container).is_some_and(|(_, recipe)| has_busybox(&recipe.base)))
     }
 
+    /// Whether a shell decides what becomes of the stop signal: it keeps it from the program, or has a `trap` for it.
+    pub fn stops_by_shell(&self, container: ContainerRef<'_>) -> bool {
+        self.ignores_stop_signal(container) || self.process_of(container).is_some_and(|it| it.entry.handles_signals)
+    }
+
     /// Whether a container goes on until it is killed, as process 1 never hears of SIGTERM: a shell in front of the program,
     /// or a program without a handler for it.
     pub(in crate::cluster) fn ignores_stop_signal(&self, container: ContainerRef<'_>) -> bool {
         let process = self.process_of(container);
         let is_unheard = process.is_some_and(|process| {
-            let is_blocked = || {
-                let blocked = self.blocks_stop_signal(&process);
-                matches!(blocked, Some(Blocked::Always | Blocked::BetweenChores | Blocked::BetweenRuns))
+            let is_blocked = || match self.blocks_stop_signal(&process) {
+                Some(Blocked::Always | Blocked::BetweenChores | Blocked::BetweenRuns) => true,
+                Some(Blocked::WithDash) => container.image().is_some_and(|image| has_dash(&Image::parse(image))),
+                Some(Blocked::InPassing) | None => false,
             };
             process.entry.init.is_none() && (has_no_handler(&process.entry.command) || is_blocked())
         });

@@ -81,7 +81,7 @@ impl Cluster<'_> {
         }
         if program.contains(char::is_whitespace) {
             // A path may have a blank in it.
-            let is_path = program.starts_with('/') && command.len() > 1;
+            let is_path = program.starts_with('/') && command.len() > 1 && !program.contains(" -");
             return (!is_path).then_some((program, Unstartable::SeveralWords));
         }
         let name = usual_program(program).filter(|_| !runs_one_itself(container.container))?;
@@ -89,6 +89,12 @@ impl Cluster<'_> {
         let image =
             container.image().map(Image::parse).filter(|_| !has_path && !mounts_programs(container.container))?;
         lacks(&image, name).then_some((program, Unstartable::NotInImage))
+    }
+
+    /// Whether a container's image is known to have no `sh`.
+    pub fn lacks_sh(&self, container: ContainerRef<'_>) -> bool {
+        !runs_one_itself(container.container)
+            && container.image().is_some_and(|image| lacks(&Image::parse(image), "sh"))
     }
 
     /// Whether a container's image has no `sleep`, by its name or by how the project builds its images.

@@ -141,12 +141,17 @@ impl Cluster<'_> {
         })
     }
 
-    /// Whether a workload is a Vault that writes nothing down.
-    /// Source: <https://developer.hashicorp.com/vault/docs/concepts/dev-server>
-    pub(in crate::cluster) fn keeps_keys_in_memory(&self, workload: WorkloadRef<'_>) -> bool {
+    /// Whether a workload is a Vault or a SurrealDB that is told to write nothing down.
+    /// Source: <https://developer.hashicorp.com/vault/docs/concepts/dev-server>, <https://surrealdb.com/docs/surrealdb/cli/start>
+    pub(in crate::cluster) fn keeps_data_in_memory(&self, workload: WorkloadRef<'_>) -> bool {
         self.containers(workload).any(|container| {
-            container.image().is_some_and(|image| ["openbao", "vault"].contains(&Image::parse(image).name))
-                && container.words().flatten().flat_map(str::split_whitespace).any(|word| word == "-dev")
+            let mut words = container.container.words().flatten().flat_map(str::split_whitespace);
+            let path = container.env.iter().filter(|it| it.name == "SURREAL_PATH").filter_map(|it| it.value.as_deref());
+            match container.image().map(|image| Image::parse(image).name) {
+                Some("openbao" | "vault") => words.any(|word| word == "-dev"),
+                Some("surrealdb") => words.chain(path).any(|word| word == "memory"),
+                _ => false,
+            }
         })
     }
 
@@ -192,6 +197,17 @@ impl Cluster<'_> {
         variables.iter().any(|it| it.text.is_none() && system.variables.iter().any(|name| name == it.name))
     }
 
+    /// Whether no data can get onto a volume: it is the clock of the node, or no container mounts it.
+    fn is_idle(&self, workload: WorkloadRef<'_>, volume: &Volume) -> bool {
+        let (Some(template), Some(name)) = (self.template_of(workload), volume.name.known()) else { return false };
+        let mut containers = template.spec.containers.iter().chain(&template.spec.init_containers);
+        matches!(&volume.storage, Storage::HostPath(path) if ["/etc/localtime", "/etc/timezone"].contains(&path.as_str()))
+            || containers.all(|it| {
+                it.volumes.iter().all(|used| used.value != *name)
+                    && it.mounts.iter().all(|mount| mount.volume.is_some())
+            })
+    }
+
     fn data_of<'c>(&'c self, container: ContainerRef<'c>, system: &'static System) -> Data<'c> {
         let volumes = self.template_of(container.workload).map_or(&[][..], |template| &template.spec.volumes);
         let variables = self.written_variables(container);
@@ -228,7 +244,8 @@ impl Cluster<'_> {
         };
         let used = mounts.clone().find(|mount| is_used(&mount.path) && !holds_others(mount) && !is_part(mount));
         let Some(mount) = used.or_else(|| mounts.next()) else {
-            let elsewhere = volumes.iter().any(lasts) || container.workload.claim_templates > 0;
+            let elsewhere = volumes.iter().any(|it| lasts(it) && !self.is_idle(container.workload, it))
+                || container.workload.claim_templates > 0;
             let missed = || official.and_then(|image| mounted_elsewhere(container, system, &image, volumes));
             return if elsewhere { missed().map_or(Data::Unknown, Data::Missed) } else { Data::Nowhere(None) };
         };

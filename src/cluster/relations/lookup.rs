@@ -5,10 +5,11 @@ use std::hash::BuildHasher;
 use foldhash::HashMap;
 use foldhash::fast::RandomState;
 
+use super::scope::ByFolder;
 use super::select::{Match, matches};
 use crate::cluster::platform::run_time::may_come_later;
 use crate::cluster::{Cluster, Distance, WorkloadRef};
-use crate::model::{Body, Labels, Object, Selector};
+use crate::model::{Body, Labels, Object, Selector, is_token};
 
 /// A workload with the labels of its pods, and whether a selector matches these.
 pub(in crate::cluster) type Selected<'c> = (WorkloadRef<'c>, &'c Labels, Match);
@@ -95,6 +96,42 @@ impl Cluster<'_> {
         })
     }
 
+    /// All objects of a kind and a name, also those that no rule speaks of.
+    pub(in crate::cluster) fn objects_called<'c>(
+        &'c self,
+        kind: &'c str,
+        name: &'c str,
+    ) -> impl Iterator<Item = &'c Object> {
+        let key = move |id: &u32| self.object(*id).map(|object| (object.kind.as_str(), object.name()));
+        let all = self.by_kind.get_or_init(|| {
+            let mut all: Vec<u32> = self.objects().zip(0..).map(|(_, id)| id).collect();
+            all.sort_by_key(key);
+            all
+        });
+        let from = all.iter().skip(all.partition_point(|id| key(id) < Some((kind, name))));
+        from.take_while(move |id| key(id) == Some((kind, name))).filter_map(|&id| self.object(id))
+    }
+
+    /// The numbers of the workloads near an object that may be in its namespace, and perhaps more; in any order, some of them
+    /// twice.
+    pub(in crate::cluster) fn neighbour_ids(&self, object: &Object) -> impl Iterator<Item = u32> {
+        let scope = &self.relations.scope;
+        let sort = || {
+            let mut all: HashMap<&str, Vec<_>> = HashMap::default();
+            for workload in self.all.workloads.iter().filter_map(|&id| self.workload(id)) {
+                let folder = scope.folder(workload.object).map(|folder| (workload.id, folder));
+                all.entry(fixed_namespace(workload.object).unwrap_or("")).or_default().extend(folder);
+            }
+            all.into_iter().map(|(name, some)| (name.to_owned(), ByFolder::new(some.into_iter()))).collect()
+        };
+        let lists = match fixed_namespace(object) {
+            Some(own) => [own, ""].map(|name| self.workloads_by_namespace.get_or_init(sort).get(name)),
+            None => [Some(self.by_folder(&self.workloads_by_folder, &self.all.workloads)), None],
+        };
+        let folder = scope.folder(object);
+        lists.into_iter().filter_map(move |list| Some(list?.near_in_any_order(folder?))).flatten()
+    }
+
     /// The complete workloads of a name.
     pub(in crate::cluster) fn workloads_named<'c>(&'c self, name: &'c str) -> impl Iterator<Item = WorkloadRef<'c>> {
         let named = self.lookup().named(name).iter().filter_map(|&id| self.workload(id));
@@ -121,7 +158,7 @@ impl Cluster<'_> {
         /// Most folders hold fewer workloads.
         const MANY: usize = 64;
         let few = self.lookup().pods.candidates(selector).filter(|[some, others]| some.len() + others.len() <= MANY);
-        let all = few.is_none().then(|| self.workload_ids_near_in_any_order(object)).into_iter().flatten();
+        let all = few.is_none().then(|| self.neighbour_ids(object)).into_iter().flatten();
         let few = few.into_iter().flatten().flatten().copied();
         let around = few.chain(all).filter_map(|id| self.workload(id)).filter(move |workload| {
             self.relations.scope.are_around(workload.object, object) && self.share_namespace(workload.object, object)
@@ -132,4 +169,9 @@ impl Cluster<'_> {
             (found != Match::No).then_some((workload, labels, found))
         })
     }
+}
+
+/// The namespace of an object that can be in no other one.
+fn fixed_namespace(object: &Object) -> Option<&str> {
+    object.metadata.namespace.known().map(String::as_str).filter(|name| !is_token(name))
 }

@@ -62,18 +62,12 @@ impl Cluster<'_> {
         }
         let is_target = |object: &Object| object.kind.value == kind && object.name() == name;
         let here = |object: &Object| self.share_namespace(object, autoscaler.object);
-        // Nearly all targets are workloads that are found by their names, so that hardly anybody goes through all objects.
-        let known = self.lookup().named(name).iter().filter_map(|&id| self.object(id));
-        let mut named = known.chain(self.objects()).filter(|object| is_target(object)).peekable();
+        let mut named = self.objects_called(kind, name).peekable();
         let exists = named.peek().is_some();
         // Its controller makes a Deployment with the name of a Gateway and that of its class.
-        let makes_it = |it: &Object| {
-            it.kind.value == "Gateway"
-                && it.group() == "gateway.networking.k8s.io"
-                && here(it)
-                && name.strip_prefix(it.name()).is_some_and(|class| ["", "-istio", "-nginx"].contains(&class))
-        };
-        if named.any(here) || self.objects().any(makes_it) {
+        let gateways = ["", "-istio", "-nginx"].into_iter().filter_map(|class| name.strip_suffix(class));
+        let mut gateways = gateways.flat_map(|name| self.objects_called("Gateway", name));
+        if named.any(here) || gateways.any(|it| it.group() == "gateway.networking.k8s.io" && here(it)) {
             return None;
         }
         let beside = |workload: &WorkloadRef<'c>| {

@@ -121,6 +121,12 @@ fn is_of_csi(container: &Container) -> bool {
 }
 
 impl Cluster<'_> {
+    /// Whether the pods of a workload declare a port of some protocol without a name.
+    pub fn has_nameless_port(&self, workload: WorkloadRef<'_>, protocol: &str) -> bool {
+        let mut ports = self.containers(workload).flat_map(|it| &it.container.ports);
+        ports.any(|port| port.name.is_absent() && speaks(&port.protocol, protocol))
+    }
+
     /// The names by which a container's probes and hooks ask for a port that it certainly does not have.
     /// Source: kubernetes `pkg/probe/util.go`, `ResolveContainerPort`: the container's own ports only.
     pub fn unknown_ports<'c>(&'c self, container: ContainerRef<'c>) -> Vec<UnknownPort<'c>> {
@@ -316,7 +322,7 @@ fn may_have(ports: &[ContainerPort], name: &str, protocol: Option<&str>) -> bool
 }
 
 /// Whether the protocol of a port, as it is written, may be this one.
-pub(super) fn speaks(written: &Field<String>, protocol: &str) -> bool {
+pub(in crate::cluster) fn speaks(written: &Field<String>, protocol: &str) -> bool {
     written.is_unknown() || written.known().map_or("TCP", String::as_str) == protocol
 }
 

@@ -136,8 +136,11 @@ impl Cluster<'_> {
 
     /// Whether an eviction may cost the pods of a workload more than requests: work that takes long, or what they keep.
     pub fn minds_eviction(&self, workload: WorkloadRef<'_>) -> bool {
+        /// What holds jobs, queries or calls, by a part of its name.
+        const BUSY: &[&str] = &["coturn", "executor", "runner", "runners", "taskmanager", "trino"];
         self.grace_of(workload).is_some_and(|grace| grace.seconds > self.thresholds.autoscaler_grace_limit)
             || workload.takes_work()
+            || workload.object.name().split('-').any(|part| BUSY.contains(&part))
             || self.may_need_turns(workload)
     }
 

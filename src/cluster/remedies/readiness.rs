@@ -5,8 +5,9 @@ use foldhash::HashMap;
 use crate::cluster::numbers::probing::{OTHER_PROTOCOLS, Protocol};
 use crate::cluster::numbers::sibling::is_for_work;
 use crate::cluster::relations::exposure::{is_port, probes};
+use crate::cluster::relations::ports::speaks;
 use crate::cluster::{Cluster, ContainerRef, Distance, Of, WorkloadRef};
-use crate::model::{Action, Container, ContainerPort, PortRef, Probe, Service, ServicePort};
+use crate::model::{Action, Container, ContainerPort, Field, PortRef, Probe, Service, ServicePort};
 
 /// Among how many containers of one program the nearest is looked for: thousands may have the same image.
 const ENOUGH_TWINS: usize = 16;
@@ -16,6 +17,10 @@ const GRPC: i64 = 50051;
 
 /// Where PHP-FPM listens, which speaks no HTTP.
 const FPM: i64 = 9000;
+
+/// How paths end that only say that a program lives, and their twins, in Spring, MicroProfile and Prometheus.
+const FOR_READINESS: &[(&str, &str)] =
+    &[("health/liveness,", "health/readiness,"), ("health/live,", "health/ready,"), ("/-/healthy,", "/-/ready,")];
 
 /// By a program and its port, the workloads that have a readiness probe there, and what that asks for.
 pub(in crate::cluster) type ProbedPrograms = HashMap<(Vec<String>, i64), Vec<(u32, String)>>;
@@ -32,8 +37,8 @@ impl Cluster<'_> {
 
     /// How to find out whether a container answers a Service's requests, in one step.
     pub fn readiness_advice(&self, container: ContainerRef<'_>, service: Of<'_, Service>) -> String {
-        let targets =
-            self.client_ports(service).filter_map(|port| Some((target(container.container, port)?, Some(port))));
+        let ports = self.client_ports(service).filter(|port| speaks(&port.protocol, "TCP"));
+        let targets = ports.filter_map(|port| Some((target(container.container, port)?, Some(port))));
         // What the container does not declare may be the port of another one.
         let target = targets.min_by_key(|((declared, _), _)| declared.is_none());
         let work_port = || work_port(container.container).map(|(port, number)| ((Some(port), number), None));
@@ -44,6 +49,10 @@ impl Cluster<'_> {
         // Source: ingress-nginx `charts/ingress-nginx/values.yaml`, `controller.readinessProbe`.
         if self.is_ingress_controller(container) && container.words().flatten().all(|word| !word.contains("health")) {
             return format!("{add}, such as `httpGet: {{path: /healthz, port: 10254}}`, as its chart has it");
+        }
+        // Up to version 6, Elasticsearch may run without its port for clients.
+        if container.env.iter().any(|it| it.name == "http.enabled" && it.value.as_deref() == Some("false")) {
+            return format!("{add}, such as `tcpSocket: {{port: 9300}}`: its HTTP is switched off");
         }
         // A probe where nobody listens never succeeds, and only another probe proves that somebody does.
         let name = port.and_then(|port| port.name.known()).map(|name| PortRef::Name(name.clone()));
@@ -58,21 +67,44 @@ impl Cluster<'_> {
         let is_other = |row: &Protocol| {
             protocols().any(|protocol| row.name == protocol) || row.port.is_some() && numbers.contains(&row.port)
         };
-        let is_fpm = number == FPM && container.image().is_some_and(|image| image.contains("fpm"));
-        let connect = format!("`tcpSocket: {{port: {number}}}`{}", if listens { "" } else { ", if it listens there" });
-        if protocols().any(|protocol| protocol == "grpc") || number == GRPC && !protocols().any(|it| it == "http") {
+        let is_fpm = number == FPM && container.words().flatten().chain(container.image()).any(|it| it.contains("fpm"));
+        let connect = match self.accepts_early(container) {
+            Some(who) => format!("an `exec` that asks it; no `tcpSocket`, which {who} answers before that"),
+            None => format!("`tcpSocket: {{port: {number}}}`{}", if listens { "" } else { ", if it listens there" }),
+        };
+        let is_grpc = protocols().any(|protocol| protocol == "grpc")
+            || !protocols().any(|protocol| protocol == "http")
+                && (number == GRPC
+                    || names.iter().flatten().any(|it| it.ends_with("-grpc"))
+                    || is_asked_by_grpc(container, number));
+        if is_grpc {
             format!("{add}: `grpc: {{port: {number}}}` if it has the gRPC health service, else {connect}")
         } else if is_fpm
             || !protocols().any(|protocol| protocol.starts_with("http")) && OTHER_PROTOCOLS.iter().any(is_other)
         {
             format!("{add}, such as {connect}")
         } else if let Some(request) = other_request(container, number) {
-            format!("{add}, such as {request}, which its other probe asks for")
+            match FOR_READINESS.iter().find(|(lives, _)| request.contains(lives)) {
+                Some((lives, is_ready)) => {
+                    format!("{add}, such as {}, if it has that path", request.replace(lives, is_ready))
+                }
+                None => format!("{add}, such as {request}, which its other probe asks for"),
+            }
         } else if let Some((request, twin)) = self.request_of_twin(container, number) {
             format!("{add}, such as {request}, which {} asks of the same image", twin.title())
         } else {
             format!("{add}: an `httpGet` for a path that tells, or at least {connect}")
         }
+    }
+
+    /// Who takes connections for a container before its program can answer.
+    /// Source: linkerd2#7777; gunicorn `arbiter.py`, which binds before it starts the workers that load the application.
+    fn accepts_early(&self, container: ContainerRef<'_>) -> Option<&'static str> {
+        let has = |end| container.words().flatten().flat_map(str::split_whitespace).any(|word| word.ends_with(end));
+        if self.template_of(container.workload)?.annotations.value("linkerd.io/inject") == Some("enabled") {
+            return Some("Linkerd's proxy");
+        }
+        (has("gunicorn") && !has("--preload")).then_some("gunicorn's master")
     }
 
     /// What the readiness probe of a container near by asks for at a port, if that runs the same program.
@@ -108,6 +140,19 @@ fn program(container: ContainerRef<'_>, port: i64) -> Option<(Vec<String>, i64)>
     Some((words.map(|word| word.map(str::to_owned)).collect::<Option<_>>()?, port))
 }
 
+/// Whether another probe of a container speaks gRPC at a port.
+fn is_asked_by_grpc(container: ContainerRef<'_>, number: i64) -> bool {
+    let probes = [&container.container.startup, &container.container.liveness].into_iter().flatten();
+    probes.filter_map(|probe| probe.action.as_ref()).any(|action| match &action.value {
+        Action::Grpc { port, .. } => port.known() == Some(&number),
+        Action::Exec { command } => {
+            let has = |part: &str| command.iter().filter_map(Field::known).any(|word| word.contains(part));
+            has("grpc_health_probe") && has(&format!(":{number}"))
+        }
+        _ => false,
+    })
+}
+
 /// What another probe of a container asks for, best at a certain port: a path is there at its own port alone.
 fn other_request(container: ContainerRef<'_>, wanted: i64) -> Option<String> {
     let probes = [&container.container.startup, &container.container.liveness].into_iter().flatten();
@@ -130,8 +175,7 @@ fn request(container: ContainerRef<'_>, probe: &Probe) -> Option<(i64, String)> 
 
 /// The port that a container declares for its work, if any, and its number.
 fn work_port(container: &Container) -> Option<(&ContainerPort, i64)> {
-    let is_tcp = |port: &&ContainerPort| port.protocol.known().is_none_or(|protocol| protocol == "TCP");
-    let mut ports = container.ports.iter().filter(is_tcp).filter(|port| is_for_work(port));
+    let mut ports = container.ports.iter().filter(|port| speaks(&port.protocol, "TCP") && is_for_work(port));
     ports.find_map(|port| Some((port, *port.port.known()?)))
 }
 

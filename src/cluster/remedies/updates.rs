@@ -335,7 +335,11 @@ impl Cluster<'_> {
             pools.filter_map(|label| label.value.known()).any(is_called_so) && self.fixed_replicas(workload) == Some(1)
         };
         let mut requests = self.containers(workload).flat_map(|container| &container.container.requests);
-        requests.any(|request| &*request.resource == "memory" && (request.thousandths >= MUCH || has_own_nodes()))
+        requests.any(|request| match &*request.resource {
+            "memory" => request.thousandths >= MUCH || has_own_nodes(),
+            // A node sets aside as many as its pods need.
+            other => other.starts_with("hugepages-") && request.thousandths > 0,
+        })
     }
 
     /// How a rolling update that may stop all pods leaves one: in words, and as a change.
@@ -357,8 +361,13 @@ impl Cluster<'_> {
             // Several pods may still go one by one.
             Some(_) if !alone => one_less(),
             Some(obstacle) if matches!(obstacle.need, Need::Turn) => {
-                let room = if self.is_under_quota(workload) { ", and its ResourceQuota has room for them" } else { "" };
-                (format!("set `maxUnavailable: 0` and `maxSurge: 1`, if two pods may run at once{room}"), None)
+                let room = if self.is_under_quota(workload) { "its ResourceQuota has" } else { "there is" };
+                (
+                    format!(
+                        "set `maxUnavailable: 0` and `maxSurge: 1`, if two pods may run at once, and {room} room for them"
+                    ),
+                    None,
+                )
             }
             Some(obstacle) if matches!(obstacle.need, Need::Folder(_)) && workload.kind == WorkloadKind::Deployment => {
                 (self.advise_recreate(workload, "", ": only that waits until the old server has ended"), None)

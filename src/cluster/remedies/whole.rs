@@ -38,6 +38,7 @@ impl Cluster<'_> {
             && self.may_have_one_ready(workload)
             && self.services_of(workload).all(|service| self.is_inside(service))
             || self.has_only_leader_ready(workload);
+        let has_to_be = has_to_be || self.takes_one_version(workload);
         Some(match (exposed, pods) {
             _ if has_to_be || takes_turns || self.has_running_peer(workload) => Severity::Info,
             (true, 2..) if matches!(twice, Twice::Yes) => Severity::Error,
@@ -145,7 +146,7 @@ impl Cluster<'_> {
                 self.obstacles(workload).iter().any(|it| matches!(it.need, Need::Folder(store) if !store.expendable))
             };
             self.store_in_pod(workload).is_some()
-                || self.keeps_keys_in_memory(workload)
+                || self.keeps_data_in_memory(workload)
                 || match self.store_of(workload) {
                     Some(store) => {
                         self.may_miss_its_volume(store)

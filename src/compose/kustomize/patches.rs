@@ -101,7 +101,8 @@ pub(super) fn apply<'s>(objects: &mut Vec<Object<'s>>, patch: &Patch<'s>, how: &
         (Patch::Merge(pieces), None) => {
             let mut lost = Vec::new();
             for piece in pieces {
-                let piece = &if how.has_texts { with_texts(piece, merge.problems) } else { piece.clone() };
+                let piece =
+                    &if how.has_texts { with_texts(piece, &|_| true, objects, merge.problems) } else { piece.clone() };
                 match meant_by(objects, piece, merge.is_open) {
                     Ok(index) => merge_into(objects, index, piece, how, merge),
                     Err(problem) => lost.extend(problem),
@@ -120,7 +121,7 @@ pub(super) fn apply<'s>(objects: &mut Vec<Object<'s>>, patch: &Patch<'s>, how: &
             }
             let Some(selector) = Selector::new(target, merge.problems) else { return };
             for piece in pieces {
-                let piece = &with_texts(piece, merge.problems);
+                let piece = &with_texts(piece, &|it| selector.selects(it), objects, merge.problems);
                 if !how.may_miss && merge.directive(piece) != Directive::Delete {
                     merge.miss(objects, target, &selector, patch, how);
                 }
@@ -152,7 +153,12 @@ pub(super) fn apply<'s>(objects: &mut Vec<Object<'s>>, patch: &Patch<'s>, how: &
 }
 
 /// A patch whose labels and annotations are texts, as the real tool takes them in all patches but those without a target.
-fn with_texts<'s>(patch: &Node<'s>, problems: &mut Vec<Problem>) -> Node<'s> {
+fn with_texts<'s>(
+    patch: &Node<'s>,
+    meant: &dyn Fn(&Object<'s>) -> bool,
+    objects: &[Object<'s>],
+    problems: &mut Vec<Problem>,
+) -> Node<'s> {
     let mut patch = patch.clone();
     let mut kept = None;
     for name in ["labels", "annotations"] {
@@ -160,7 +166,11 @@ fn with_texts<'s>(patch: &Node<'s>, problems: &mut Vec<Problem>) -> Node<'s> {
         let Some(marks) = metadata.get_mut(name) else { continue };
         if marks.is_null() || marks.entries().is_empty() {
             // A key without any value was left behind, and is to delete nothing.
-            kept = kept.or(Some(marks.place).filter(|place| marks.is_null() && place.start < place.end));
+            let deletes = marks.is_null() && marks.place.start < marks.place.end;
+            let has_some = |it: &Object<'s>| it.root.at(&["metadata", name]).is_some_and(|it| !it.entries().is_empty());
+            if deletes && objects.iter().any(|it| has_some(it) && meant(it)) {
+                kept = kept.or(Some(marks.place));
+            }
             metadata.remove(name);
             continue;
         }

@@ -286,8 +286,12 @@ fn said_above(file: &File, place: Span) -> Option<Span> {
     let is_inside = |line: &&str| {
         line.trim().is_empty() || line.trim_start().starts_with('#') || indentation(line) >= indentation(own)
     };
-    let inside: usize = above.rsplit('\n').take_while(is_inside).map(|line| line.len() + 1).sum();
-    let above_key = || Some(above.get(..above.len().checked_sub(inside)?)?.rsplit_once('\n')?.0);
+    let above_key = || {
+        // What stands at the margin is in no key.
+        let lines = (indentation(own) > 0).then(|| above.rsplit('\n'))?;
+        let inside: usize = lines.take_while(is_inside).map(|line| line.len() + 1).sum();
+        Some(above.get(..above.len().checked_sub(inside)?)?.rsplit_once('\n')?.0)
+    };
     said_at_end(place, above).or_else(|| said_at_end(place, above_key()?))
 }
 

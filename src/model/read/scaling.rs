@@ -115,7 +115,12 @@ pub(super) fn http_scaled_object(object: &Fields<'_, '_>, metadata: &Metadata) -
 pub(super) fn vertical(object: &Fields<'_, '_>) -> VerticalAutoscaler {
     let spec = object.fields("spec", &CUSTOM);
     let policy = spec.as_ref().and_then(|spec| spec.fields("updatePolicy", &CUSTOM));
+    let resources = spec.as_ref().and_then(|spec| spec.fields("resourcePolicy", &CUSTOM));
+    let containers = resources.map(|it| it.each("containerPolicies", &CUSTOM)).unwrap_or_default();
+    let has = |policy: &Fields<'_, '_>, name, value: &str| policy.text(name).known().is_some_and(|it| it == value);
     VerticalAutoscaler {
+        is_off: containers.iter().any(|it| has(it, "containerName", "*"))
+            && containers.iter().all(|it| has(it, "mode", "Off")),
         target: spec.as_ref().and_then(|spec| target_ref(spec, "targetRef", &CUSTOM)),
         policy: policy.as_ref().map(Fields::place),
         update_mode: policy.as_ref().map(|policy| policy.text("updateMode")).unwrap_or_default(),

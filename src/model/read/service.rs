@@ -127,7 +127,9 @@ fn service_reference(fields: &Fields<'_, '_>) -> Option<Backend> {
         return None;
     }
     let named = backend(fields.text("name"), fields.text("namespace").known().cloned())?;
-    Some(Backend { port: fields.port("port"), ..named })
+    // No client is sent to it.
+    let is_idle = fields.int("weight").known() == Some(&0);
+    Some(if is_idle { named } else { Backend { port: fields.port("port"), ..named } })
 }
 
 /// Istio's VirtualService, as far as its hosts are names of Services.
@@ -185,7 +187,9 @@ pub(super) fn volume(object: &Fields<'_, '_>) -> PersistentVolume {
     let of_network = ["nfs", "cephfs", "glusterfs", "azureFile"].into_iter().any(has)
         || driver.is_some_and(|driver| driver.known().is_some_and(|name| crate::model::never_attaches(name)));
     let affinity = spec.as_ref().and_then(|spec| spec.fields("nodeAffinity", &CUSTOM)?.fields("required", &CUSTOM));
+    let claim = spec.as_ref().and_then(|spec| spec.fields("claimRef", &CUSTOM));
     PersistentVolume {
+        kept_for: claim.and_then(|it| Some((it.text("name").known()?.clone(), it.text("namespace").known().cloned()))),
         of_node,
         of_network,
         node_terms: affinity.as_ref().map(node_selector_terms).unwrap_or_default(),

@@ -55,7 +55,7 @@ pub(super) fn workload(kind: WorkloadKind, object: &Fields<'_, '_>, metadata: &M
         }
         _ => (template(&spec), None, None),
     };
-    spec.hold(&["failedJobsHistoryLimit", "startingDeadlineSeconds", "successfulJobsHistoryLimit"], &[]);
+    spec.hold(&["failedJobsHistoryLimit", "startingDeadlineSeconds"], &[]);
     job.as_ref().unwrap_or(&spec).hold(&["activeDeadlineSeconds", "backoffLimit"], &[]);
     Workload {
         kind,
@@ -83,6 +83,7 @@ pub(super) fn workload(kind: WorkloadKind, object: &Fields<'_, '_>, metadata: &M
         schedule: spec.text("schedule"),
         job_metadata: job_metadata.unwrap_or_default(),
         time_to_live: job.as_ref().unwrap_or(&spec).int("ttlSecondsAfterFinished"),
+        kept_jobs: spec.int("successfulJobsHistoryLimit"),
         active_deadline: job.as_ref().unwrap_or(&spec).int("activeDeadlineSeconds"),
         backoff_limit: job.as_ref().unwrap_or(&spec).int("backoffLimit"),
         parallelism: job.as_ref().unwrap_or(&spec).int("parallelism"),
@@ -181,6 +182,7 @@ fn empty(kind: WorkloadKind) -> Workload {
         schedule: Field::Absent,
         job_metadata: Metadata::default(),
         time_to_live: Field::Absent,
+        kept_jobs: Field::Absent,
         active_deadline: Field::Absent,
         backoff_limit: Field::Absent,
         parallelism: Field::Absent,

@@ -190,8 +190,11 @@ pub(super) fn system_of(container: ContainerRef<'_>) -> Option<&'static System> 
     let is_other = is_among(&|word| {
         system.without.iter().any(|known| known == word || Some(known.as_str()) == word.split('=').next())
     });
-    let is_set = |(name, value)| container.env.iter().any(|it| it.name == name && it.value.as_deref() == Some(value));
-    let is_other = is_other || system.without.iter().filter_map(|known| known.split_once('=')).any(is_set);
+    let is_set = |(name, value): (&str, &str)| {
+        container.env.iter().any(|it| it.name == name && it.value.as_deref() == Some(value))
+    };
+    let are_set = |known: &String| known.split(' ').all(|variable| variable.split_once('=').is_some_and(is_set));
+    let is_other = is_other || system.without.iter().any(are_set);
     // An operator may be called after what it looks after.
     let knows_elections = is_among(&|word| election_by_flag(word).is_some());
     (is_started && !is_other && !knows_elections).then_some(system)
