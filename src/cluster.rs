@@ -125,6 +125,8 @@ pub struct Cluster<'o> {
     left_scales: HashSet<u32>,
     /// Those that a comment wants to have one pod, in the files that they were built from.
     said_sole: HashSet<u32>,
+    /// Those that were built from a file of their makers.
+    of_others: HashSet<u32>,
     /// What the files are for.
     purposes: Purposes,
     /// What was read from a cluster.
@@ -358,6 +360,7 @@ impl<'o> Cluster<'o> {
             is_open: false,
             is_only_added_to: false,
             said_sole: HashSet::default(),
+            of_others: HashSet::default(),
         }
     }
 

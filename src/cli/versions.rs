@@ -50,14 +50,15 @@ pub(super) fn too_old(text: &str) -> Option<Version> {
 
 /// The oldest version that a README allows, if that has no `preStop.sleep`: "Kubernetes 1.23+".
 pub(super) fn promised(readme: &str) -> Option<Version> {
-    let versions = readme.split("Kubernetes").skip(1).filter_map(|rest| {
+    let mut versions = readme.split("Kubernetes").skip(1).filter_map(|rest| {
         let (sign, rest) = rest.split_once("1.").filter(|(sign, _)| sign.chars().all(|it| " :`*>=≥v".contains(it)))?;
         let behind = rest.trim_start_matches(|it: char| it.is_ascii_digit() || it == '.');
         let is_open =
             sign.contains(['>', '≥']) || ["+", " or later", " or newer"].iter().any(|it| behind.starts_with(it));
         with_minor(rest).filter(|_| is_open)
     });
-    versions.min().filter(|version| !Feature::NativeSleep.is_in(*version))
+    // What it takes is said first, and later from when on there is some feature.
+    versions.next().filter(|version| !Feature::NativeSleep.is_in(*version))
 }
 
 /// The version with the number that a text begins with.

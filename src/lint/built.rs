@@ -185,6 +185,9 @@ impl Project<'_> {
         }
         let carriers: Vec<Carrier<'_>> = alike.iter().map(|world| Carrier::new(self, world)).collect();
         project.cluster.hear_comments(|place| carriers.iter().any(|carrier| carrier.forbids_more(place)));
+        project
+            .cluster
+            .hear_origins(|place| self.file(first.origin(place).source).map_or("", |it| it.source.within_project()));
         // What a chart's values decide is anywhere in what it prints.
         if let Some(only) = only.filter(|_| !first.rendering.is_chart) {
             let is_open = |object| carriers.iter().flat_map(|it| it.files(object)).any(|file| only.contains(&file));

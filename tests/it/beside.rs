@@ -779,7 +779,9 @@ fn a_cluster_may_be_as_old_as_its_manifests() {
 #[test]
 fn a_cluster_may_be_as_old_as_the_readme_allows() {
     let web = deployment("          image: registry.tide.net/tide:1");
-    for (readme, applicability) in [("Needs Kubernetes ≥ 1.29.", "unsafe"), ("Needs Kubernetes ≥ 1.30.", "safe")] {
+    for (readme, applicability) in
+        [("Needs Kubernetes ≥ 1.29.", "unsafe"), ("Needs Kubernetes ≥ 1.30. Kubernetes 1.24+ has gRPC.", "safe")]
+    {
         let files = [("k8s/web.yaml", web.as_str()), ("k8s/service.yaml", SERVICE), ("README.md", readme)];
         assert_eq!(first_finding("missing-prestop-delay", &files)["fix"]["applicability"], applicability);
     }

@@ -146,6 +146,7 @@ fn sets_delay(path: &str, text: &str, least: Duration) -> bool {
     };
     let mut times = text.lines().filter_map(|line| keys.iter().find_map(|key| line.trim_start().strip_prefix(key)));
     times.any(|time| lasts(time.split('#').next().unwrap_or(time), unit, least))
+        && !text.contains("shutdown.delay-enabled=false")
 }
 
 /// Whether a text is a time of some length at least. A number alone has the unit.

@@ -308,9 +308,12 @@ impl Cluster<'_> {
                 || self.own_recipe(container).is_some_and(|(_, recipe)| has_busybox(&recipe.base)))
     }
 
-    /// Whether a shell decides what becomes of the stop signal: it keeps it from the program, or has a `trap` for it.
+    /// Whether a shell decides what becomes of the stop signal: it keeps it from the program, or lets it quit in a `trap`.
     pub fn stops_by_shell(&self, container: ContainerRef<'_>) -> bool {
-        self.ignores_stop_signal(container) || self.process_of(container).is_some_and(|it| it.entry.handles_signals)
+        let quits =
+            |word: &str| ["quit", "-QUIT", "-SIGQUIT", "graceful-stop"].contains(&word.trim_matches(['"', '\'']));
+        self.ignores_stop_signal(container)
+            || self.process_of(container).is_some_and(|it| it.entry.handles_signals && it.script_words().any(quits))
     }
 
     /// Whether a container goes on until it is killed, as process 1 never hears of SIGTERM: a shell in front of the program,

@@ -114,11 +114,16 @@ impl Cluster<'_> {
             || is_apart()
     }
 
+    /// Says from which file of the project each place was built.
+    pub(crate) fn hear_origins<'p>(&mut self, path: impl Fn(Span) -> &'p str) {
+        let copied = self.all_workloads().filter(|it| is_of_others(*it, path(it.object.span)));
+        self.of_others = copied.map(|workload| workload.id).collect();
+    }
+
     /// Whether a finding is about a workload that was copied from its makers, and that no way from outside leads to.
     pub fn is_as_it_came(&self, finding: &Finding) -> bool {
         let Some(workload) = finding.subject.object().and_then(|id| self.workload(id)) else { return false };
-        let is_of_others = |folder: &str| OF_OTHERS.contains(&folder) && !workload.object.name().contains(folder);
-        self.purposes.folder(finding.span).split('/').any(is_of_others)
+        (self.of_others.contains(&workload.id) || is_of_others(workload, self.purposes.folder(finding.span)))
             && self.services_of(workload).all(|service| self.is_inside(service))
     }
 
@@ -438,4 +443,9 @@ fn replicas_set_by(kustomization: &Kustomization, workload: &Object) -> Option<(
         Some((patch.patch.place(), number.get(..digits)?.parse().ok()?))
     });
     set.chain(patched).find(|(_, replicas)| *replicas >= 2)
+}
+
+/// Whether the path of a workload leads through a folder for what others made, and not one that is called after it.
+fn is_of_others(workload: WorkloadRef<'_>, path: &str) -> bool {
+    path.split('/').any(|folder| OF_OTHERS.contains(&folder) && !workload.object.name().contains(folder))
 }

@@ -76,6 +76,7 @@ impl Cluster<'_> {
             || !protocols().any(|protocol| protocol == "http")
                 && (number == GRPC
                     || names.iter().flatten().any(|it| it.ends_with("-grpc"))
+                        && other_request(container, number).is_none()
                     || is_asked_by_grpc(container, number));
         if is_grpc {
             format!("{add}: `grpc: {{port: {number}}}` if it has the gRPC health service, else {connect}")
@@ -101,7 +102,10 @@ impl Cluster<'_> {
     /// Source: linkerd2#7777; gunicorn `arbiter.py`, which binds before it starts the workers that load the application.
     fn accepts_early(&self, container: ContainerRef<'_>) -> Option<&'static str> {
         let has = |end| container.words().flatten().flat_map(str::split_whitespace).any(|word| word.ends_with(end));
-        if self.template_of(container.workload)?.annotations.value("linkerd.io/inject") == Some("enabled") {
+        let annotations = &self.template_of(container.workload)?.annotations;
+        if annotations.value("linkerd.io/inject") == Some("enabled")
+            && annotations.get("config.linkerd.io/skip-inbound-ports").is_none()
+        {
             return Some("Linkerd's proxy");
         }
         (has("gunicorn") && !has("--preload")).then_some("gunicorn's master")

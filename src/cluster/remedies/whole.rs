@@ -38,7 +38,8 @@ impl Cluster<'_> {
             && self.may_have_one_ready(workload)
             && self.services_of(workload).all(|service| self.is_inside(service))
             || self.has_only_leader_ready(workload);
-        let has_to_be = has_to_be || self.takes_one_version(workload);
+        let has_to_be =
+            has_to_be || self.takes_one_version(workload) && self.strategy_of(workload) == StrategyKind::Recreate;
         Some(match (exposed, pods) {
             _ if has_to_be || takes_turns || self.has_running_peer(workload) => Severity::Info,
             (true, 2..) if matches!(twice, Twice::Yes) => Severity::Error,
