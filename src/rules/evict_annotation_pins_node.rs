@@ -19,7 +19,8 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         let numbers = budget.and_then(|budget| cluster.budget_at_minimum(budget));
         let blocks = numbers.as_ref().is_some_and(|numbers| numbers.allowed == 0);
         let is_loose = numbers.is_some_and(|numbers| numbers.allowed > numbers.desired);
-        out.push(match budget {
+        let volumes = cluster.local_volumes_advice(workload);
+        let mut finding = match budget {
             Some(_) if cluster.minds_eviction(workload) => {
                 finding.help("remove the annotation, if no work and no data are lost when a pod stops")
             }
@@ -37,7 +38,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
                 } else {
                     format!("remove the annotation: {} is protection enough", budget.title())
                 })
-                .repair(cluster.template_of(workload).and_then(|template| {
+                .repair(cluster.template_of(workload).filter(|_| volumes.is_none()).and_then(|template| {
                     let annotations = template.annotations.block.as_ref()?.span;
                     let key = veto.annotation.key.as_str();
                     Some(Repair::risky(format!("remove `{key}`")).remove(annotations, &[key]))
@@ -47,6 +48,10 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
                 finding.help("remove the annotation, if its pod may stop and start again on another node")
             }
             None => finding.help("remove the annotation, and guard the pods by 2 replicas and a PodDisruptionBudget"),
-        });
+        };
+        if let Some(volumes) = volumes {
+            finding.help = finding.help.map(|help| format!("{help}; {volumes}"));
+        }
+        out.push(finding);
     }
 }

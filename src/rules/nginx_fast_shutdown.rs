@@ -1,7 +1,7 @@
 use std::time::Duration;
 
 use crate::cluster::{Cluster, ContainerRef, Image, whole_seconds};
-use crate::finding::Finding;
+use crate::finding::{Finding, Severity};
 use crate::hook::AfterStop;
 
 pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
@@ -42,6 +42,9 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         .about(container.subject());
         if let (Some(_), Some(image)) = (container.exec_hook_place(), container.image.place()) {
             finding = finding.because(image, "this image's stop signal is SIGTERM: a fast shutdown");
+        }
+        if cluster.has_gone_quiet(container) {
+            finding = finding.severity(Severity::Info);
         }
         finding.timeline = cluster.timeline(container);
         out.push(finding);

@@ -30,8 +30,9 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
             AfterStop::Delays(delay) => format!(" and only then waits {}", seconds(delay)),
             AfterStop::Ends | AfterStop::WaitsForExit | AfterStop::Unknown => String::new(),
         };
+        let is_movable = delays_late && cluster.leaves_time_to_stop(container, hook.duration.lower);
         let advice =
-            if delays_late { "move the delay in front of it".to_owned() } else { cluster.delay_advice(container) };
+            if is_movable { "move the delay in front of it".to_owned() } else { cluster.delay_advice(container) };
         let mut finding = Finding::at(
             container.hook_place().unwrap_or_else(|| container.title()),
             format!(

@@ -5,7 +5,7 @@ use std::time::Duration;
 use super::own_delay::own_delays;
 use crate::cluster::platform::image::{is_gateway_proxy, is_sidecar, only_follows, serves_others, watches};
 use crate::cluster::platform::mesh::ISTIO_DRAIN;
-use crate::cluster::{Cluster, ContainerRef, Feature, WorkloadRef};
+use crate::cluster::{Cluster, ContainerRef, Feature, WorkloadRef, whole_seconds};
 use crate::hook::StopAction;
 use crate::model::{ContainerPort, WorkloadKind};
 
@@ -116,7 +116,16 @@ impl Cluster<'_> {
             let stop = hook.stops.as_ref()?;
             // A loop in front of the stop may be one that waits for the other containers.
             let after = hook.delay.upper?;
-            Some((sidecar, stop, after))
+            (!self.have_had_their_time(sidecar.workload, hook.delay.lower)).then_some((sidecar, stop, after))
+        })
+    }
+
+    /// Whether the regular containers of a pod have had the time to stop, behind their hooks, some time after its deletion.
+    fn have_had_their_time(&self, workload: WorkloadRef<'_>, time: Duration) -> bool {
+        self.containers(workload).all(|container| {
+            let hook = self.hook_of(container).and_then(|hook| hook.duration.upper);
+            let takes = if self.has_hook(container) { hook } else { Some(Duration::ZERO) };
+            takes.is_some_and(|takes| self.grace_after(container, whole_seconds(takes)) <= whole_seconds(time))
         })
     }
 

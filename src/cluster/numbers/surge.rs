@@ -191,10 +191,7 @@ impl Cluster<'_> {
         let Some(template) = self.template_of(workload) else { return false };
         // The only pod of another workload, with which they share a claim.
         let hosts = || {
-            let claims = self.relations.claims.targets_of(workload.id).iter();
-            let users =
-                claims.flat_map(|&claim| self.relations.claims.sources_of(claim)).filter_map(|&id| self.workload(id));
-            users
+            self.users_of_claims(workload)
                 .take(MOST_USERS)
                 .filter(|it| self.fixed_replicas(*it) == Some(1))
                 .filter_map(|it| self.template_of(it))

@@ -245,13 +245,17 @@ impl Cluster<'_> {
             only.then_some((store.system, part, below))
         };
         let own = folder(workload)?;
-        let claims = self.relations.claims.targets_of(workload.id).iter();
-        let users = claims.flat_map(|&claim| self.relations.claims.sources_of(claim)).filter(|&&id| id < workload.id);
-        users.take(MOST_USERS).filter_map(|&id| self.workload(id)).find(|other| {
+        self.users_of_claims(workload).filter(|other| other.id < workload.id).take(MOST_USERS).find(|other| {
             let together = self.distance(other.object, workload.object) <= Distance::Folder
                 && other.object.name() != workload.object.name();
             together && self.replicas_of(*other).lowest != Some(0) && folder(*other) == Some(own)
         })
+    }
+
+    /// The workloads that mount a claim of this one, itself included.
+    pub(super) fn users_of_claims(&self, workload: WorkloadRef<'_>) -> impl Iterator<Item = WorkloadRef<'_>> {
+        let claims = self.relations.claims.targets_of(workload.id).iter();
+        claims.flat_map(|&claim| self.relations.claims.sources_of(claim)).filter_map(|&id| self.workload(id))
     }
 
     /// Whether the manifests allow several pods of a workload at once.

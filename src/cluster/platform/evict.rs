@@ -4,17 +4,14 @@ use crate::cluster::{Cluster, Of, WorkloadRef};
 use crate::model::{Label, Labels, Metadata, VerticalAutoscaler, WorkloadKind};
 
 const SAFE_TO_EVICT: &str = "cluster-autoscaler.kubernetes.io/safe-to-evict";
+const LOCAL_VOLUMES: &str = "cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes";
 const DO_NOT_DISRUPT: &str = "karpenter.sh/do-not-disrupt";
 /// Source: karpenter `designs/v1-api.md`: dropped in v1.
 const DO_NOT_EVICT: &str = "karpenter.sh/do-not-evict";
 /// What is only read from pods.
 /// Source: cluster-autoscaler `FAQ.md`, karpenter `pkg/utils/pod/scheduling.go`.
-const OF_PODS: &[&str] = &[
-    SAFE_TO_EVICT,
-    "cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes",
-    "cluster-autoscaler.kubernetes.io/enable-ds-eviction",
-    DO_NOT_DISRUPT,
-];
+const OF_PODS: &[&str] =
+    &[SAFE_TO_EVICT, LOCAL_VOLUMES, "cluster-autoscaler.kubernetes.io/enable-ds-eviction", DO_NOT_DISRUPT];
 
 /// An annotation that nobody reads.
 pub enum MisplacedEvict<'c> {
@@ -87,6 +84,15 @@ impl Cluster<'_> {
         let Some(template) = self.template_of(workload) else { return false };
         let told = |value: &str| template.annotations.value(SAFE_TO_EVICT) == Some(value);
         !told("false") && !workload.is_per_node() && (workload.kind != WorkloadKind::Pod || told("true"))
+    }
+
+    /// What else it takes to free the nodes of a workload that Cluster Autoscaler is told to keep.
+    /// Source: cluster-autoscaler `FAQ.md`, "Pods with local storage".
+    pub fn local_volumes_advice(&self, workload: WorkloadRef<'_>) -> Option<String> {
+        let template = self.template_of(workload).filter(|template| template.spec.local_storage)?;
+        let notes = &template.annotations;
+        (notes.value(SAFE_TO_EVICT) == Some("false") && notes.get(LOCAL_VOLUMES).is_none())
+            .then(|| format!("its volumes on the node may hold that as well, until `{LOCAL_VOLUMES}` names them"))
     }
 
     /// The annotation by which each pod of a replicated workload keeps its node from being drained. Karpenter's may

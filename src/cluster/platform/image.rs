@@ -103,11 +103,13 @@ impl<'a> Image<'a> {
     }
 
     /// The first version of a server that finishes its requests when a container of it is stopped, if this one is known to
-    /// be older and to cut them off.
+    /// be older and to cut them off. It is of the same line, where that has one.
     pub fn cuts_requests_until(&self) -> Option<&'static str> {
         let row = self.stop_signal_row()?;
         let is_older = row.before.is_some() && self.stop_signal() == row.before.as_deref();
-        is_older.then_some(&row.since)
+        let version = self.version();
+        let of_its_line = row.also.iter().find(|first| data::version(first).iter().take(2).eq(version.iter().take(2)));
+        is_older.then(|| of_its_line.unwrap_or(&row.since).as_str())
     }
 
     fn stop_signal_row(&self) -> Option<&'static StopSignal> {

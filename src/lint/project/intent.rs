@@ -20,7 +20,9 @@ pub(super) fn settle<'f>(diagnostics: &mut [Diagnostic], file: impl Fn(SourceId)
                 // What a chart's values set is explained there.
                 let mut keys = diagnostic.built.iter().flat_map(|built| &built.keys);
                 let in_values = || keys.find_map(|key| said_above(file(key.source)?, *key));
-                file(place.source).and_then(|file| said_at(file, place)).or_else(in_values)
+                file(place.source)
+                    .and_then(|file| said_at(file, place).or_else(|| annotated_at(file, place)))
+                    .or_else(in_values)
             }
             "backend-port-unresolved" | "service-target-port-unresolved" => {
                 let says_so = |text: &str| CLOSED.iter().any(|words| text.contains(words));
@@ -247,6 +249,12 @@ fn is_of_strategy(word: &str) -> bool {
 /// stand right above the place, or above the key that this is in.
 fn said_at(file: &File, place: Span) -> Option<Span> {
     said_in_object(file, place).or_else(|| said_above(file, place)).or_else(|| said_at_top(file, place))
+}
+
+/// An annotation that says so, of the object of a place.
+fn annotated_at(file: &File, place: Span) -> Option<Span> {
+    let mut annotations = locate::object_at(file, place)?.metadata.annotations.entries.iter();
+    annotations.find_map(|it| says_so(std::iter::once((it.place(), it.value.known()?.as_str()))))
 }
 
 /// Such a line in the comment that a template begins with.
