@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 
+use super::numbers::classes::Classes;
 use super::platform::load_balancer::GoogleGateways;
 use super::relations::demand::{Care, Demand, Tellers, is_reached_at_home};
 use super::relations::draft::images_to_fill_in;
@@ -30,6 +31,7 @@ pub(super) struct Owner {
     pub(super) budget_maker: Option<String>,
     /// What the project's PriorityClasses say.
     pub(super) priorities: Priorities,
+    pub(super) classes: Classes,
     pub(super) with_quota: Quotas,
     /// Whether Flux applies the project's manifests.
     pub(super) is_for_flux: bool,

@@ -23,6 +23,7 @@ use std::sync::{Arc, OnceLock};
 use super::project::reach::Reported;
 use super::project::{Found, Group, RUNS_LAST, Step, run, weigh};
 use super::worlds::appliers::{Applier, keep_built, syncs_built, syncs_gathered};
+use super::worlds::paths::folder_of;
 use super::worlds::world::World;
 use super::worlds::{Worlds, dropped};
 use super::{File, Project, locate};
@@ -164,7 +165,7 @@ impl Project<'_> {
             if alike.iter().all(|world| worlds.is_beside_flux(world)) {
                 project.cluster.leave_out_flux();
             }
-            if alike.iter().all(|world| world.folder.as_deref().is_some_and(|folder| worlds.is_left_over(folder))) {
+            if alike.iter().all(|world| self.is_left_over(worlds, world)) {
                 project.cluster.put_aside(|_| true);
             }
             let above: Vec<_> = alike.iter().map(|world| beside_base(world)).collect();
@@ -266,6 +267,23 @@ impl Project<'_> {
         const SEVERAL: usize = 3;
         self.files().any(File::sets_up_chart_tests)
             || self.files().filter(|file| file.is_for_chart_test()).nth(SEVERAL - 1).is_some()
+    }
+
+    /// Whether nobody applies a folder, or any of those that release a chart.
+    fn is_left_over(&self, worlds: &Worlds, world: &World) -> bool {
+        let Rendering { is_chart, orders, templates, .. } = &world.rendering;
+        if !is_chart || !worlds.has_left_over() {
+            return world.folder.as_deref().is_some_and(|folder| worlds.is_left_over(folder));
+        }
+        let is_idle =
+            |id: &SourceId| self.file(*id).is_some_and(|it| worlds.is_left_over(folder_of(it.source.location())));
+        if !orders.is_empty() {
+            return orders.iter().all(is_idle);
+        }
+        let releases = worlds.renderings().filter(|it| it.is_chart && it.templates.is_superset(templates));
+        let mut orders = releases.flat_map(|it| &it.orders).peekable();
+        let is_published = templates.iter().filter_map(|id| self.file(*id)).any(|file| file.is_published);
+        !is_published && orders.peek().is_some() && orders.all(is_idle)
     }
 
     /// Whether a kustomization builds what a program turns into a chart, by the namespace that it gives to all.

@@ -19,7 +19,7 @@ pub(super) fn check<'c>(cluster: &'c Cluster, out: &mut Vec<Finding>) {
         let claim = |obstacle: Obstacle<'c>| if let Need::Claim(held) = obstacle.need { Some(held) } else { None };
         let claims = cluster.obstacles(workload).into_iter().filter_map(claim);
         let mut claims: Vec<_> = claims.filter(|held| held.by_pod || !cluster.is_kept_on_one_node(workload)).collect();
-        claims.sort_by_key(|held| !held.by_pod);
+        claims.sort_by_key(|held| (!held.by_pod, cluster.doubt_about(workload, *held).is_some()));
         // For one pod one change frees them all.
         let others = if pods == 1 { claims.split_off(claims.len().min(1)) } else { Vec::new() };
         for held in claims {
@@ -50,6 +50,11 @@ fn report(cluster: &Cluster, workload: WorkloadRef<'_>, pods: i64, held: HeldCla
             format!("{the} {} of {title} share claim `{claim}`, which only one node may have", count(pods, "pod"))
         }
     };
+    let doubt = cluster.doubt_about(workload, held);
+    let message = match doubt {
+        Some(doubt) => format!("{message}; {doubt}"),
+        None => message,
+    };
     let finding = Finding::at(held.volume.block.place(), message)
         .label(if held.by_pod { "for one pod only" } else { "for one node only" })
         .because(held.claim.object.title(), if held.by_pod { "ReadWriteOncePod" } else { "ReadWriteOnce" })
@@ -59,7 +64,7 @@ fn report(cluster: &Cluster, workload: WorkloadRef<'_>, pods: i64, held: HeldCla
     let wants_no_gap = || workload.strategy.rolling.as_ref().is_some_and(|rolling| rolling.keeps_all().is_some());
     if held.by_pod {
         finding.severity(Severity::Error)
-    } else if pods == 1 && wants_no_gap() && !cluster.avoids_itself(workload) {
+    } else if doubt.is_some() || pods == 1 && wants_no_gap() && !cluster.avoids_itself(workload) {
         finding.severity(Severity::Info)
     } else {
         finding

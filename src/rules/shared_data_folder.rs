@@ -21,6 +21,9 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
             out.push(beside(workload, other, store).because(volume, "its data folder").severity(Severity::Error));
             continue;
         }
+        if store.stands_by() {
+            continue;
+        }
         // The second pod never gets the volume, and so does no harm to it: rwo-volume-blocks-surge tells what is left.
         if obstacles.iter().any(|obstacle| matches!(obstacle.need, Need::Claim(held) if held.by_pod)) {
             continue;

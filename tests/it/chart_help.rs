@@ -159,6 +159,10 @@ fn a_port_that_is_called_after_its_release_is_not_written_out() {
     let ports = "containerPort: 80, name: '{{ .Release.Name }}'}], readinessProbe: {tcpSocket: {port: ready}}";
     write("templates/web.yaml", &WEB.replace("containerPort: 80}]", ports));
     advises(&chart, "probe-port-name-unknown", "give `port` the expression that prints `web`");
+    let ports = ports.replace("{tcpSocket: {port: ready}}", "{tcpSocket: {port: {{ .Values.asked }} }}");
+    write("values.yaml", "asked: ready\n");
+    write("templates/web.yaml", &WEB.replace("containerPort: 80}]", &ports));
+    advises(&chart, "probe-port-name-unknown", "give `port` the number of the port that is called `web`");
 }
 
 #[test]
@@ -397,4 +401,46 @@ fn has_fix(chart: &TempDir, rule: &str) -> bool {
     let report = report(chart.path(), &["--isolated", "--select", rule]);
     assert_eq!(report["diagnostics"][0]["rule"], rule);
     !report["diagnostics"][0]["fix"].is_null()
+}
+
+#[test]
+fn a_chart_is_left_over_with_the_only_folder_that_releases_it() {
+    let Some((project, write)) = begin_chart("charts/web") else { return };
+    write("lameduck.yaml", "");
+    let ports = "containerPort: 80}], readinessProbe: {tcpSocket: {port: ready}}";
+    write("charts/web/templates/web.yaml", &WEB.replace("containerPort: 80}]", ports));
+    let apply = |name: &str| {
+        let head = "apiVersion: kustomize.toolkit.fluxcd.io/v1\nkind: Kustomization";
+        write(
+            &format!("clusters/{name}.yaml"),
+            &format!("{head}\nmetadata: {{name: {name}}}\nspec: {{path: ./apps/{name}}}\n"),
+        );
+    };
+    for name in ["api", "desk", "till"] {
+        write(&format!("apps/{name}/kustomization.yaml"), "resources: [web.yaml]\n");
+        write(&format!("apps/{name}/web.yaml"), WEB);
+        apply(name);
+    }
+    write("apps/web/kustomization.yaml", "resources: [release.yaml]\n");
+    write(
+        "apps/web/release.yaml",
+        "apiVersion: helm.toolkit.fluxcd.io/v2\nkind: HelmRelease\nmetadata: {name: web}\nspec:\n  values: {colour: red}\n  \
+         chart: {spec: {chart: ./charts/web, sourceRef: {kind: GitRepository, name: flux-system}}}\n",
+    );
+    assert_eq!(severities(&project, "probe-port-name-unknown"), ["info"]);
+    apply("web");
+    assert_eq!(severities(&project, "probe-port-name-unknown"), ["error"]);
+}
+
+#[test]
+fn values_say_why_there_is_one_pod() {
+    let Some((chart, write)) = begin_chart("") else { return };
+    write("templates/web.yaml", &WEB.replace("replicas: 3", "replicas: {{ .Values.pods }}"));
+    write("values.yaml", "pods: 3\n");
+    for (comment, severity) in
+        [("One replica, as the box has no room.", "info"), ("What the shop runs with.", "warning")]
+    {
+        write("values-production.yaml", &format!("# {comment}\npods: 1\n"));
+        assert_eq!(severities(&chart, "single-replica"), [severity]);
+    }
 }

@@ -36,6 +36,11 @@ struct Provisioner {
 static PROVISIONERS: LazyLock<Vec<Provisioner>> =
     LazyLock::new(|| data::rows(include_str!("../../../data/provisioners.yaml")));
 
+/// From where the volumes of a provisioner can be reached, if it is known.
+pub(super) fn reach_by(provisioner: &str) -> Option<Reach> {
+    PROVISIONERS.iter().find(|row| row.name == provisioner).map(|row| row.reach)
+}
+
 /// A volume that all pods of a workload get.
 #[derive(Copy, Clone)]
 pub struct SharedClaim<'c> {
@@ -58,7 +63,7 @@ impl Cluster<'_> {
         let own = workload.is_stateful() && workload.claim_templates > 0;
         let claims = self.claims_of(workload).filter(|_| !own);
         let shared = claims.map(|(_, claim)| {
-            let by_class = self.reach_of(claim.storage_class.known().map(String::as_str));
+            let by_class = self.reach_of(claim.class());
             let reach = if self.is_node_local(claim) { Reach::Node } else { by_class };
             let by_pod =
                 claim.access_modes.iter().any(|mode| mode.known().is_some_and(|mode| mode == "ReadWriteOncePod"));
@@ -70,8 +75,7 @@ impl Cluster<'_> {
     /// From where volumes of a class can be reached, by its provisioner or, without the class, by its name.
     pub(super) fn reach_of(&self, class: Option<&str>) -> Reach {
         let Some(class) = class else { return Reach::Everywhere };
-        let provisioner = self.provisioner_of(class);
-        let known = PROVISIONERS.iter().find(|row| provisioner == Some(&row.name)).map(|row| row.reach);
+        let known = self.provisioner_of(class).and_then(|provisioner| reach_by(provisioner));
         let is_local = || {
             holds(&NODE_LOCAL_CLASSES, class) || !class.is_empty() && self.volumes().of_nodes.classes.contains(class)
         };

@@ -104,7 +104,7 @@ impl<'c> Obstacle<'c> {
             Need::Folder(_) => "with a volume for each pod, and if its members copy their data",
             Need::Data => "if its members copy their data",
             Need::Lead => "with leader election",
-            Need::Volume | Need::Mode => "if several pods may write to its volume",
+            Need::Volume | Need::Mode => "if pods on several nodes may write to its volume",
             Need::State => "if its pods share their state",
             Need::Name | Need::Other | Need::Turn => "if two pods may run at once",
         }

@@ -5,7 +5,7 @@ mod systems;
 use self::systems::{System, system_by_image, system_of};
 use super::image::{Image, is_sidecar};
 use crate::cluster::{Cluster, ContainerRef, WorkloadRef};
-use crate::model::{EnvSource, EnvVar, Mount, Storage, Volume};
+use crate::model::{Action, EnvSource, EnvVar, Field, Mount, Storage, Volume};
 use crate::source::Span;
 
 /// By how many letters a folder is called after a system: `postgres`, `mongo`.
@@ -86,6 +86,14 @@ impl Store<'_> {
             .pop()
             .or_else(usual)
             .filter(|it| it.starts_with('/') && !it.contains('$'))
+    }
+
+    /// Whether a second server is made to wait for the lock of the first, and to take over then.
+    /// Source: oracle/docker-images `OracleDatabase/SingleInstance/extensions/k8s`.
+    pub fn stands_by(&self) -> bool {
+        let asked = self.container.readiness.as_ref().and_then(|probe| probe.action.as_ref());
+        let Some(Action::Exec { command }) = asked.map(|action| &action.value) else { return false };
+        command.iter().filter_map(Field::known).any(|word| word.contains("checkDBLockStatus.sh"))
     }
 
     /// Whether its data are in a folder of its node, which another node does not have.

@@ -69,7 +69,9 @@ impl Carrier<'_> {
         let text = self.project.file(place.source).and_then(File::whole_text).unwrap_or("");
         let here = match (self.key_before(place), only_one_below(text, place.start)) {
             (Some("count"), _) => "; remove the whole item, which without `count` means 0".to_owned(),
-            (Some("path" | "value"), _) => "; remove the whole operation, and the patch if it has no other".to_owned(),
+            (Some("path" | "value"), _) | (_, Some("value:")) => {
+                "; remove the whole operation, and the patch if it has no other".to_owned()
+            }
             _ if is_needed => {
                 return format!("; write `{key}: null` in its place: other overlays may need the number in `{path}`");
             }

@@ -118,7 +118,13 @@ impl Carrier<'_> {
         let theirs = if matches!(key, "port" | "targetPort") { "name" } else { key };
         let is_printed = |pair: &[Piece]| matches!(pair, [key, it] if !it.verbatim && read(key) == Some(theirs) && read(it) == Some(value));
         self.pieces_of(other.span).windows(2).any(is_printed).then(|| {
-            format!("{before}give `{key}` the expression that prints `{value}` in the {}{rest}", other.kind.value)
+            let kind = &other.kind.value;
+            // Values hold no expressions.
+            if matches!(key, "port" | "targetPort") && self.remarks(finding.span).any(|it| it.is_key()) {
+                format!("{before}give `{key}` the number of the port that is called `{value}` in the {kind}")
+            } else {
+                format!("{before}give `{key}` the expression that prints `{value}` in the {kind}{rest}")
+            }
         })
     }
 
