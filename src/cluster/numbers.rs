@@ -3,12 +3,12 @@
 pub(super) mod answers;
 pub(super) mod arithmetic;
 pub(super) mod budget;
-pub(super) mod classes;
 pub(super) mod countable;
 pub(super) mod moving;
 pub(super) mod node_local;
 mod own_delay;
 pub(super) mod probing;
+pub(super) mod provided;
 pub(super) mod quorum;
 pub(super) mod quota;
 pub(super) mod replicas;

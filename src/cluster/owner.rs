@@ -1,8 +1,9 @@
 //! What all files of a project tell together, and what therefore holds in each thing that is built from some of them.
 
 use std::collections::BTreeSet;
+use std::sync::Arc;
 
-use super::numbers::classes::Classes;
+use super::numbers::provided::Provided;
 use super::platform::load_balancer::GoogleGateways;
 use super::relations::demand::{Care, Demand, Tellers, is_reached_at_home};
 use super::relations::draft::images_to_fill_in;
@@ -31,7 +32,8 @@ pub(super) struct Owner {
     pub(super) budget_maker: Option<String>,
     /// What the project's PriorityClasses say.
     pub(super) priorities: Priorities,
-    pub(super) classes: Classes,
+    /// Its storage classes and volumes.
+    pub(super) provided: Arc<Provided>,
     pub(super) with_quota: Quotas,
     /// Whether Flux applies the project's manifests.
     pub(super) is_for_flux: bool,

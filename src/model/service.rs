@@ -139,7 +139,7 @@ pub struct ApiService {
 pub struct PersistentVolumeClaim {
     /// `spec.accessModes`
     pub access_modes: Vec<Field<String>>,
-    /// `spec.storageClassName`
+    /// `spec.storageClassName`, or the annotation before it.
     pub storage_class: Field<String>,
     /// `spec.volumeName`
     pub volume: Field<String>,
@@ -148,7 +148,7 @@ pub struct PersistentVolumeClaim {
 /// A PersistentVolume.
 #[derive(Clone, Debug)]
 pub struct PersistentVolume {
-    /// `spec.storageClassName`
+    /// `spec.storageClassName`, or the annotation before it.
     pub storage_class: Field<String>,
     /// Whether it is a folder of a node: `local` or `hostPath`.
     pub of_node: bool,

@@ -105,8 +105,15 @@ fn changes(object: &Object, api_version: &str) -> Cow<'static, str> {
         let template = workload.template.as_ref().filter(|_| workload.selector.is_none());
         let selector = template.map(|template| format!(", and {}", select_own(&template.labels))).unwrap_or_default();
         let waited = workload.strategy.kind.is_absent() && matches!(object.kind.as_str(), "DaemonSet" | "StatefulSet");
-        let strategy =
-            if waited { "; its default `updateStrategy` was `OnDelete`, and is `RollingUpdate`" } else { "" };
+        let let_one_go = (object.kind.as_str(), api_version) == ("Deployment", "extensions/v1beta1")
+            && workload.strategy.block.is_none();
+        let strategy = if waited {
+            "; its default `updateStrategy` was `OnDelete`, and is `RollingUpdate`"
+        } else if let_one_go {
+            "; if an old pod has to make room for a new one, write its old default, `maxUnavailable: 1`"
+        } else {
+            ""
+        };
         return format!("{selector}{strategy}").into();
     }
     let by_default = matches!(&object.body, Body::Webhooks(all) if all.iter().any(|it| it.failure_policy.is_absent()));

@@ -25,13 +25,16 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
             .label("one node by name")
             .help(match reason {
                 Some(reason) => {
-                    format!("write `nodeSelector: {{kubernetes.io/hostname: {node}}}` in its place: {reason}")
+                    format!("write `nodeSelector: {{kubernetes.io/hostname: {node}}}` in its place: {reason}; its pods then have to tolerate the taints of that node")
                 }
                 None if need.is_some() => "once another node has what it needs, select both by a label".to_owned(),
                 None if cluster.has_files_on_node(workload) => {
                     "once its files are on a volume that other nodes can mount, too, remove it".to_owned()
                 }
-                None => "remove it, or select nodes by a label that several of them have".to_owned(),
+                None => match cluster.condition_for_moving(workload) {
+ Some(condition) => format!("{condition}, remove it"),
+ None => "remove it, or select nodes by a label that several of them have".to_owned(),
+},
             })
             .about(workload.subject());
         let is_meant = need.is_some() || !pin.bypasses_scheduler && cluster.has_node_local_claim(workload);

@@ -63,7 +63,7 @@ impl Cluster<'_> {
         let own = workload.is_stateful() && workload.claim_templates > 0;
         let claims = self.claims_of(workload).filter(|_| !own);
         let shared = claims.map(|(_, claim)| {
-            let by_class = self.reach_of(claim.class());
+            let by_class = self.reach_of(claim.storage_class.known().map(String::as_str));
             let reach = if self.is_node_local(claim) { Reach::Node } else { by_class };
             let by_pod =
                 claim.access_modes.iter().any(|mode| mode.known().is_some_and(|mode| mode == "ReadWriteOncePod"));

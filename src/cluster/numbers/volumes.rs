@@ -45,19 +45,11 @@ impl Sort {
     }
 }
 
-impl<'c> Of<'c, PersistentVolumeClaim> {
-    /// The storage class that it names. The old annotation counts before the field.
-    /// Source: kubernetes `component-helpers/storage/volume/helpers.go`, `GetPersistentVolumeClaimClass`.
-    pub(super) fn class(&self) -> Option<&'c str> {
-        let annotated = self.object.metadata.annotations.value("volume.beta.kubernetes.io/storage-class");
-        annotated.or_else(|| self.body.storage_class.known().map(String::as_str))
-    }
-}
-
 impl Cluster<'_> {
     /// Whether the volume behind a claim is a folder of one node, where all pods of the claim run.
     pub(in crate::cluster) fn is_node_local(&self, claim: Of<'_, PersistentVolumeClaim>) -> bool {
-        self.reach_of(claim.class()) == Reach::Node || self.volumes().of_nodes.is_behind(claim)
+        self.reach_of(claim.storage_class.known().map(String::as_str)) == Reach::Node
+            || self.volumes().of_nodes.is_behind(claim)
     }
 
     /// Whether the volume behind a claim is a network's file system. No node holds it, so its access mode is a word only.
@@ -68,7 +60,7 @@ impl Cluster<'_> {
         let is_all_by_hand = |class: &str| {
             ["", "manual"].contains(&class) && of_network.classes.contains(class) && !held_classes.contains(class)
         };
-        claim.class().is_some_and(|class| {
+        claim.storage_class.known().is_some_and(|class| {
             names_file_system(class)
                 || claim.volume.known().is_none() && is_all_by_hand(class)
                 || self.provisioner_of(class).is_some_and(|it| never_attaches(it))

@@ -170,12 +170,18 @@ impl Cluster<'_> {
         let annotations = &template.annotations;
         let asked = |labels: &Labels, key, value| labels.value(key).is_some_and(|known| known == value);
         let inject = "sidecar.istio.io/inject";
-        let refused = asked(annotations, inject, "false") || asked(&template.labels, inject, "false");
+        let is_gateway = self.containers(workload).any(|container| container.name() == "istio-proxy");
+        // That counts before whatever a pod asks for.
+        let is_switched_off = || {
+            let above = workload.object.namespace().and_then(|name| self.namespace_near(name, workload.object));
+            !is_gateway && above.is_some_and(|it| asked(&it.metadata.labels, "istio-injection", "disabled"))
+        };
+        let refused =
+            asked(annotations, inject, "false") || asked(&template.labels, inject, "false") || is_switched_off();
         if refused || asked(annotations, "sidecar.istio.io/nativeSidecar", "true") {
             return None;
         }
         let is_regular = asked(annotations, "sidecar.istio.io/nativeSidecar", "false");
-        let is_gateway = self.containers(workload).any(|container| container.name() == "istio-proxy");
         let may_be_native = self.kubernetes() >= ISTIO_NATIVE && !is_regular && !has_old_istio(template);
         let until = (may_be_native && !is_gateway).then_some("1.27");
         if let Some(label) = annotations.get(ISTIO_CONFIG) {

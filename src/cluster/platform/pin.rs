@@ -102,8 +102,24 @@ impl Cluster<'_> {
         let volumes = self.template_of(workload).map(|template| template.spec.volumes.as_slice()).unwrap_or_default();
         volumes.iter().any(|volume| matches!(&volume.storage, Storage::HostPath(path) if !is_of_system(path)))
             || self.has_node_local_claim(workload)
+            || self.claims_of(workload).any(|(_, claim)| self.may_be_node_local(claim))
             || self.node_local_claims(workload).is_some()
             || workload.claim_templates > 0 && !self.volumes().of_nodes.names.is_empty()
+    }
+
+    /// On what condition a workload may leave its node, where it has an address there, or a folder that may be no part of
+    /// the system.
+    pub fn condition_for_moving(&self, workload: WorkloadRef<'_>) -> Option<String> {
+        const EVERYWHERE: &[&str] = &["/etc/localtime", "/etc/ssl", "/etc/timezone", "/usr/share/zoneinfo"];
+        let begins = |path: &str, folders: &[&str]| folders.iter().any(|folder| path.starts_with(folder));
+        let spec = &self.template_of(workload)?.spec;
+        let folder = spec.volumes.iter().find_map(|volume| match &volume.storage {
+            Storage::HostPath(path) if begins(path, &["/etc/", "/usr/"]) && !begins(path, EVERYWHERE) => Some(path),
+            _ => None,
+        });
+        let has_address = spec.host_network.known() == Some(&true) || self.host_port(workload).is_some();
+        let folder = folder.map(|path| format!("once other nodes have the same files in `{path}`"));
+        folder.or_else(|| has_address.then(|| "once no client counts on the address of that node".to_owned()))
     }
 
     /// The claim of a workload whose volume is a folder of one node.

@@ -17,6 +17,8 @@ pub(crate) enum Absent {
     Pods,
     /// Pods that a selector leaves out by their version alone.
     Version,
+    /// The workload that an autoscaler names.
+    Target,
 }
 
 impl Absent {
@@ -26,7 +28,7 @@ impl Absent {
             (self, &object.body),
             (Self::Budget, Body::Budget(_))
                 | (Self::Autoscaler, Body::Autoscaler(_))
-                | (Self::Pods | Self::Version, Body::Workload(_))
+                | (Self::Pods | Self::Version | Self::Target, Body::Workload(_))
         )
     }
 }
@@ -66,6 +68,13 @@ impl Cluster<'_> {
                 budget.into_iter().flat_map(|it| self.workloads_of_budget(it)).chain(self.workload(id)).any(has_more)
             }
             (Absent::Autoscaler, _) => false,
+            (Absent::Target, _) => {
+                let Body::Autoscaler(body) = &own.body else { return false };
+                body.target.as_ref().is_some_and(|target| {
+                    target.name.known().is_some_and(|name| name == other.name())
+                        && target.kind.known().map_or("Deployment", String::as_str) == other.kind.value
+                })
+            }
         }
     }
 }

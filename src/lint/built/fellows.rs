@@ -14,6 +14,7 @@ use crate::model::{Body, Object};
 
 /// What the findings of rules take for absent.
 const ASSUMED: &[(&str, Absent)] = &[
+    ("autoscaler-target-missing", Absent::Target),
     ("missing-pdb", Absent::Budget),
     ("pdb-blocks-eviction", Absent::Autoscaler),
     ("pdb-blocks-eviction", Absent::Pods),
@@ -35,7 +36,7 @@ type ByNamespace<'w> = HashMap<&'w str, Vec<(&'w World, &'w Object)>>;
 pub(super) struct Fellows<'w> {
     worlds: Option<&'w Worlds>,
     /// For each kind of absence; made when first asked for.
-    objects: [OnceLock<ByNamespace<'w>>; 4],
+    objects: [OnceLock<ByNamespace<'w>>; 5],
 }
 
 impl<'w> Fellows<'w> {

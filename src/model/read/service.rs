@@ -2,15 +2,16 @@
 
 use super::pod::node_selector_terms;
 use super::selector::{plain_selector, selector};
-use crate::model::decode::Fields;
+use crate::model::decode::{At, Fields};
 use crate::model::fields::{
     CLAIM, CUSTOM, INGRESS, INGRESS_BACKEND, INGRESS_HTTP, INGRESS_PATH, INGRESS_PORT, INGRESS_RULE, INGRESS_SERVICE,
     SERVICE, SERVICE_PORT,
 };
 use crate::model::{
     ApiService, Backend, Field, Gateway, GatewayReference, PersistentVolume, PersistentVolumeClaim, PortRef, Route,
-    Service, ServiceMonitor, ServicePort, Spanned,
+    Service, ServiceMonitor, ServicePort, Spanned, placeholder,
 };
+use crate::yaml::Value;
 
 pub(super) fn service(object: &Fields<'_, '_>) -> Service {
     let spec = object.fields("spec", &SERVICE);
@@ -174,9 +175,22 @@ pub(super) fn claim(object: &Fields<'_, '_>) -> PersistentVolumeClaim {
     spec.iter().for_each(Fields::hold_amounts);
     PersistentVolumeClaim {
         access_modes: spec.as_ref().map(|spec| spec.texts("accessModes")).unwrap_or_default(),
-        storage_class: spec.as_ref().map(|spec| spec.text("storageClassName")).unwrap_or_default(),
+        storage_class: class_of(object, spec.as_ref()),
         volume: spec.map(|spec| spec.text("volumeName")).unwrap_or_default(),
     }
+}
+
+/// The storage class of a claim or a volume. The old annotation counts before the field.
+/// Source: kubernetes `component-helpers/storage/volume/helpers.go`, `GetPersistentVolumeClaimClass`.
+pub(super) fn class_of(object: &Fields<'_, '_>, spec: Option<&Fields<'_, '_>>) -> Field<String> {
+    let written = spec.map(|spec| spec.text("storageClassName")).unwrap_or_default();
+    let annotated = || {
+        let annotations = object.get("metadata")?.node.get("annotations")?.value;
+        let entry = annotations.get("volume.beta.kubernetes.io/storage-class")?;
+        let Value::Str(class) = entry.value.value() else { return None };
+        (!placeholder::in_text(class)).then(|| At::entry(&entry).spanned(class.to_owned()))
+    };
+    annotated().map_or(written, Field::Set)
 }
 
 pub(super) fn volume(object: &Fields<'_, '_>) -> PersistentVolume {
@@ -193,7 +207,7 @@ pub(super) fn volume(object: &Fields<'_, '_>) -> PersistentVolume {
         of_node,
         of_network,
         node_terms: affinity.as_ref().map(node_selector_terms).unwrap_or_default(),
-        storage_class: spec.map(|spec| spec.text("storageClassName")).unwrap_or_default(),
+        storage_class: class_of(object, spec.as_ref()),
     }
 }
 

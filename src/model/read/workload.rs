@@ -148,7 +148,7 @@ fn first_ordinal(spec: &Fields<'_, '_>) -> Field<i64> {
 fn claim_class(claim: &Fields<'_, '_>) -> Field<String> {
     let spec = claim.fields("spec", &CUSTOM);
     spec.iter().for_each(Fields::hold_amounts);
-    spec.map(|spec| spec.text("storageClassName")).unwrap_or_default()
+    super::service::class_of(claim, spec.as_ref())
 }
 
 /// Knative names the container that has no name.
