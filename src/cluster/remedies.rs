@@ -9,6 +9,7 @@ pub(super) mod selector;
 mod stalls;
 pub(super) mod updates;
 mod whole;
+mod woken;
 
 use std::time::Duration;
 

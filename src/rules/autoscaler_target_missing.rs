@@ -74,6 +74,15 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
             finding.help = finding.help.map(|help| format!("{help}, if {most} of its {pods} pods are enough"));
             finding.repair = None;
         }
+        let enough = meant.and_then(|meant| cluster.fewest_for_budgets(meant));
+        if let Some(enough) =
+            enough.filter(|&it| pods >= Some(it) && autoscaler.minimum().is_some_and(|least| least < it))
+        {
+            finding.help = finding
+                .help
+                .map(|help| format!("{help}; raise its minimum to {enough} with that, or the budget may block drains"));
+            finding.repair = None;
+        }
         out.push(finding.about(autoscaler.subject()));
     }
 }

@@ -14,7 +14,12 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         .label(format!("no port {asked}"))
         .help(match (meant.and_then(|meant| meant.port.known()), lacks) {
             _ if *is_heard => {
-                format!("give {title} the port {asked}: its pods listen there, and on none that it leads to")
+                let is_unnamed = service.ports.iter().any(|port| port.name.is_absent());
+                let names = if is_unnamed { "; of several ports each needs a `name`" } else { "" };
+                format!("give {title} the port {asked}: its pods listen there, and on none that it leads to{names}")
+            }
+            (Some(number), _) if route.object.api_version.value == "networking.k8s.io/v1" && matches!(port.value, PortRef::Name(_)) => {
+                format!("ask for port {number}, the one that {title} has for its pods: `port: {{number: {number}}}`")
             }
             (Some(number), _) => format!("ask for port {number}, the one that {title} has for its pods"),
             (None, Some(protocol)) if service.is_external() => format!(

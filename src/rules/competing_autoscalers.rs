@@ -1,5 +1,6 @@
-use crate::cluster::Cluster;
+use crate::cluster::{Cluster, Of};
 use crate::finding::{Finding, Severity};
+use crate::model::Autoscaler;
 
 pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
     for (kept, spare) in cluster.rival_autoscalers() {
@@ -18,10 +19,20 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         let finding = Finding::at(target.block.place(), message)
             .label("a second autoscaler")
             .because(same.block.place(), "the other one has the same target")
-            .help(format!("delete {ours}, and add its metrics to {theirs}"))
+            .help(format!("delete {ours}, and add its metrics to {theirs}{}", bounds(kept, spare)))
             .about(spare.subject());
         // Files of one folder may be alternatives.
         let apart = spare.object.span.source != kept.object.span.source;
         out.push(if apart { finding.severity(Severity::Warning) } else { finding });
     }
+}
+
+/// The bounds of the one that goes, where the other one would leave fewer pods.
+fn bounds(kept: Of<'_, Autoscaler>, spare: Of<'_, Autoscaler>) -> String {
+    let higher = |name: &str, kept: Option<i64>, spare: Option<i64>| {
+        let (kept, spare) = kept.zip(spare).filter(|(kept, spare)| kept < spare)?;
+        Some(format!("; raise the {name} there from {kept} to {spare}"))
+    };
+    let minimum = higher("minimum", kept.minimum(), spare.minimum());
+    minimum.into_iter().chain(higher("maximum", kept.max.known().copied(), spare.max.known().copied())).collect()
 }

@@ -59,8 +59,10 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         // What runs today has never been under it, a job has never run, and somebody made the Secret by hand.
         let is_untried = matches!(object.object.body, Body::Autoscaler(_) | Body::Budget(_))
             || matches!(kind, "CronJob" | "Job" | "Secret");
-        finding.repair =
-            finding.repair.filter(|_| !cluster.would_harm_once_served(object)).map(|it| it.risky_if(is_untried));
+        finding.repair = finding.repair.map(|it| it.risky_if(is_untried));
+        if let Some(harm) = cluster.harm_once_served(object) {
+            (finding.help, finding.repair) = (finding.help.map(|help| format!("{help}; {harm}")), None);
+        }
         out.push(finding.about(object.subject()));
     }
     out.extend(of_other_kinds(cluster));

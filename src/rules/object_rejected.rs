@@ -149,10 +149,10 @@ fn finding(cluster: &Cluster, workload: WorkloadRef<'_>, rejection: &Rejection<'
                 None if cluster.has_stray_field(workload, "volumes") => {
                     finding.help("move `volumes` to where `containers` is: where it stands, it does not count")
                 }
-                None if workload.is_stateful() => {
-                    finding.help(format!("add `{name}` to `volumes` or `volumeClaimTemplates`, or remove this item"))
-                }
-                None => finding.help(format!("add `{name}` to `volumes`, or remove this item")),
+                None if workload.is_stateful() => finding.help(format!(
+                    "add `{name}` to `volumes` or `volumeClaimTemplates`, or remove this item if it is for no data"
+                )),
+                None => finding.help(format!("add `{name}` to `volumes`, or remove this item if it is for no data")),
             }
         }
         Rejection::NoImage(container, near) => {
@@ -175,13 +175,15 @@ fn finding(cluster: &Cluster, workload: WorkloadRef<'_>, rejection: &Rejection<'
         .help("give each port a name of its own"),
         Rejection::Volume(volume, [first, second]) => {
             let name = volume.name.known().map_or_else(String::new, |name| format!(" `{name}`"));
+            let spare = &first.value;
+            let data = if second.value == "emptyDir" { ", after which its files go with each pod" } else { "" };
             Finding::at(
                 second.place(),
                 format!("{refused}: volume{name} has `{}` and `{}`, and may have one", first.value, second.value),
             )
             .label("the second source")
             .because(first.place(), "the first one")
-            .help(format!("remove one of them; a patch does it with `{}: null`", first.value))
+            .help(format!("remove one of them; a patch does it with `{spare}: null`{data}"))
         }
         Rejection::Overrun(container, [request, limit]) => Finding::at(
             request.place(),

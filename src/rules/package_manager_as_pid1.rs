@@ -19,7 +19,9 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
             "npx" | "pnpx" => {
                 format!("as `node_modules/.bin/NAME` in place of `{manager} NAME`, once the image has it there{exec}")
             }
-            _ => format!("by the command behind the script's name in `package.json`, such as {example}"),
+            _ => format!(
+                "by the command behind the script's name in `package.json`, such as {example}; programs of packages are in `node_modules/.bin/`, and a `pre` script no longer runs"
+            ),
         };
         let may_pass = cluster.may_pass_signal_on(container, manager);
         let unless = match manager {

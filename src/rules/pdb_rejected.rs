@@ -19,7 +19,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
                 "write `apiVersion: policy/v1`, and make sure that it may block every drain: it allows no eviction, also \
                  where an upgraded cluster has kept it"
             } else if budget.selects() && blocks {
-                "write `apiVersion: policy/v1`, and `maxUnavailable: 1`: as it is, it allows no eviction, also where an \
+                "write `apiVersion: policy/v1`, and `maxUnavailable: 1` in place of its amount: as it is, it allows no eviction, also where an \
                  upgraded cluster has kept it"
             } else if budget.selects() {
                 "write `apiVersion: policy/v1`"

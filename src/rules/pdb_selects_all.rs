@@ -18,7 +18,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         .help(match titles.as_slice() {
             [] => "select the labels of the pods that it is for".to_owned(),
             [one] => format!("select the labels of the pods of {one}"),
-            _ => "write a budget per workload, each with the labels of its pods as `selector`".to_owned(),
+            _ => "replace it by a budget per workload, each with `maxUnavailable: 1` and the labels of its pods as `selector`".to_owned(),
         })
         .about(budget.subject());
         for workload in cluster.workloads_of_budget(budget).take(2) {

@@ -16,7 +16,8 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
                     place.or(budget.spec.as_ref().map(|spec| spec.key)).unwrap_or_else(|| budget.object.title());
                 let why = if budget.selector.is_some() { "an empty selector in policy/v1beta1" } else { "no selector" };
                 let finding = Finding::at(place, format!("{title} has {why} and so guards no pod"));
-                out.push(finding.label("selects nothing").about(budget.subject()));
+                let help = "select the labels of the pods that it is for, with an amount that lets one of them go";
+                out.push(finding.label("selects nothing").help(help).about(budget.subject()));
             }
             continue;
         };
@@ -40,10 +41,12 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
             out.push(finding);
         } else if let Some(workload) = cluster.namesake_of(budget) {
             let pods = workload.title();
+            let step = format!("select by the labels that the selector of {pods} has");
+            let (help, _) = cluster.guard_with(budget, workload, (step, None));
             let finding = Finding::at(place, format!("{title} guards nothing: the pods of {pods} have other labels"))
                 .label("selects nothing")
                 .because(workload.object.title(), "this is probably what it should guard")
-                .help(format!("select by the labels that the selector of {pods} has"))
+                .help(help)
                 .about(budget.subject());
             out.push(if cluster.would_keep_none_of(budget, workload) {
                 finding.severity(Severity::Info)

@@ -38,7 +38,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
                 let added = format!("{}-{members}", workload.object.name());
                 finding
                     .because(list, format!("lists the members, without `{added}`"))
-                    .help(format!("{advice}, and add `{added}` to the list of members first"))
+                    .help(format!("{advice}, and add `{added}` to the list of members first; a group that runs may have to admit it by a command"))
             } else if let Some(size) = cluster.size_of_group(workload, members) {
                 finding
                     .because(size, "says how many they are")

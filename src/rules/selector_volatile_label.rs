@@ -23,7 +23,7 @@ fn finding(workload: WorkloadRef<'_>, first: &ReleaseLabel<'_>, all: &[ReleaseLa
         .help(if all.iter().all(|label| label.dispensable) {
             format!("remove {written} before the first deployment; later, create it anew{IN_PLACE}")
         } else {
-            "select by a label that stays, such as `app.kubernetes.io/name`".to_owned()
+            format!("select by a label that stays, such as `app.kubernetes.io/name`; where it runs, roll that label out first, then create it anew{IN_PLACE}")
         })
         .about(workload.subject());
     if first.moves { finding } else { finding.severity(Severity::Warning) }

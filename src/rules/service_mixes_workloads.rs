@@ -1,4 +1,4 @@
-use crate::cluster::{Cluster, Strangeness, WorkloadRef};
+use crate::cluster::{Cluster, Strangeness, WorkloadRef, after_saving};
 use crate::finding::{Finding, Severity};
 use crate::model::{PortRef, Selector};
 use crate::repair::Repair;
@@ -58,9 +58,10 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
                 let such = if is_taken { String::new() } else { format!(", such as `{COMPONENT}`") };
                 let has_more = cluster.workloads_of_service(service).filter(WorkloadRef::is_long_running).nth(2).is_some();
                 let more = if has_more { ", and of all others that are to answer," } else { "" };
-                finding.help(format!(
+                let step = format!(
                     "give the pods of {rightful}{more} a label of their own{such}, and add it to this selector alone{IN_TWO_STEPS}"
-                ))
+                );
+                finding.help(if cluster.store_in_pod(stranger.rightful).is_some() { after_saving(&step) } else { step })
             }
         };
         out.push(

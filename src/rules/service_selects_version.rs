@@ -37,7 +37,7 @@ fn finding(cluster: &Cluster, service: Of<'_, Service>, label: &ReleaseLabel<'_>
     } else if dispensable {
         format!("take {written} out of the selector")
     } else {
-        "select by a label that stays, such as `app.kubernetes.io/name`".to_owned()
+        "select by a label that stays, such as `app.kubernetes.io/name`; if that is new to the pods, roll them out first".to_owned()
     })
     // Pods that nobody here makes may run in several versions.
     .repair(service.selector.as_ref().filter(|_| dispensable && label.workload.is_some()).map(|selector| {

@@ -93,7 +93,9 @@ fn replaced(cluster: &Cluster, workload: WorkloadRef<'_>, store: Store<'_>, harm
         .label("the new pod starts before the old one stops")
         .help(match workload.kind {
             WorkloadKind::Deployment | WorkloadKind::DeploymentConfig => {
-                cluster.advise_recreate(workload, "", " in `strategy`")
+                let may_move = store.is_on_node() && !cluster.is_kept_on_one_node(workload);
+                let first = if may_move { "with several nodes, copy its data to a claim first; " } else { "" };
+                cluster.advise_recreate(workload, first, " in `strategy`")
             }
             _ => "put it into a StatefulSet with one replica, which stops the old pod first".to_owned(),
         })

@@ -124,7 +124,7 @@ fn advice(process: &Process<'_>, blocked: Blocked) -> String {
             TO_ALL.to_owned()
         }
         Frame::Script if process.is_piped() => format!(
-            "let bash run the script, and write `exec {command} > >(…)`, the rest of the pipeline in the brackets; keep variables in front of that, and `2>&1` behind"
+            "let bash run the script, if the image has it, and write `exec {command} > >(…)`, the rest of the pipeline in the brackets; keep variables in front of that, and `2>&1` behind"
         ),
         Frame::Script if blocked == Blocked::WithDash => format!("put `exec` in front of `{command}`"),
         // What it is told in front, as in `PORT=80 node server.js`, stays there.

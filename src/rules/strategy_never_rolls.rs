@@ -19,13 +19,16 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
             (false, false) => "",
         };
         // A Deployment takes a ReplicaSet over that has the labels of its pods itself, and no other kind.
-        let old = match workload.kind {
-            WorkloadKind::ReplicaSet if is_alone => "; delete the ReplicaSet first",
-            WorkloadKind::ReplicaSet => "; then delete the ReplicaSet, if it keeps its pods",
-            _ if is_alone => ", and its pods' labels as `selector.matchLabels`; delete the old controller first",
-            _ => ", and its pods' labels as `selector.matchLabels`; then delete the old controller",
+        let (selector, old, unless) = match workload.kind {
+            WorkloadKind::ReplicaSet => ("", "the ReplicaSet", ", if it keeps its pods"),
+            _ => (", and its pods' labels as `selector.matchLabels`", "the old controller", ""),
         };
-        let step = format!("write `kind: Deployment` with `apiVersion: apps/v1`{strategy}{old}");
+        let then = match (is_alone, needs_room) {
+            (true, _) => format!("delete {old} first"),
+            (false, true) => format!("then scale {old} down one by one{unless}: the new ones wait for their places"),
+            (false, false) => format!("once the new pods are Ready, delete {old}{unless}"),
+        };
+        let step = format!("write `kind: Deployment` with `apiVersion: apps/v1`{strategy}{selector}; {then}");
         out.push(
             Finding::at(
                 workload.object.kind.place(),

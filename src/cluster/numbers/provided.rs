@@ -7,6 +7,7 @@ use foldhash::HashMap;
 use super::moving::reach_by;
 use crate::cluster::{Cluster, HeldClaim, Of, Purpose, Reach, WorkloadRef};
 use crate::model::{Body, Field, Object, PersistentVolumeClaim, PodTemplate, never_attaches};
+use crate::source::Source;
 
 const IS_DEFAULT: &[&str] =
     &["storageclass.kubernetes.io/is-default-class", "storageclass.beta.kubernetes.io/is-default-class"];
@@ -29,7 +30,7 @@ pub(in crate::cluster) struct Provided {
 enum By {
     /// That of a PersistentVolume.
     Volume,
-    /// Its own, in a `claimRef`.
+    /// Its own behind its namespace, in a `claimRef`.
     Claim,
     /// That of a class of PersistentVolumes.
     Stock,
@@ -62,7 +63,9 @@ impl Provided {
             }
             Body::Volume(body) => {
                 let other = match &body.kept_for {
-                    Some((claim, _)) => (By::Claim, claim.clone()),
+                    Some((claim, namespace)) => {
+                        (By::Claim, format!("{}/{claim}", namespace.as_deref().unwrap_or("default")))
+                    }
                     None => (By::Stock, text(&body.storage_class)),
                 };
                 (body.of_node, body.of_network, [Some((By::Volume, object.name().to_owned())), Some(other)])
@@ -90,7 +93,8 @@ impl Provided {
         if !claim.volume.is_absent() {
             return self.get(By::Volume, claim.volume.known()?);
         }
-        self.get(By::Claim, claim.object.name()).or_else(|| match claim.storage_class.known() {
+        let name = format!("{}/{}", claim.object.namespace().unwrap_or("default"), claim.object.name());
+        self.get(By::Claim, &name).or_else(|| match claim.storage_class.known() {
             Some(class) => {
                 let is_enough = |stock: &Supply| Some(&stock.count) >= self.asked.get(class);
                 self.get(By::Stock, class).filter(is_enough).or_else(|| self.get(By::Class, class))
@@ -105,11 +109,11 @@ impl Cluster<'_> {
     pub(crate) fn know_storage<'p>(
         &mut self,
         objects: impl Iterator<Item = &'p Object>,
-        paths: impl Iterator<Item = &'p str> + Clone,
+        mut files: impl Iterator<Item = &'p Source> + Clone,
     ) {
-        let mut words = paths.clone().flat_map(|path| path.split(['/', '-', '_', '.']));
-        let is_plain_k3s =
-            paths.into_iter().any(|path| path.contains("k3s")) && !words.any(|it| BESIDE_K3S.contains(&it));
+        let mut words = files.clone().flat_map(|file| file.within_project().split(['/', '-', '_', '.']));
+        let is_plain_k3s = files.any(|it| it.within_project().contains("k3s") && Purpose::of(it) == Purpose::Use)
+            && !words.any(|it| BESIDE_K3S.contains(&it));
         let mut provided = Provided { is_plain_k3s, ..Provided::default() };
         objects.filter(|it| self.purposes.of_file(it.span) == Purpose::Use).for_each(|it| provided.learn(it));
         self.owner.provided = Arc::new(provided);

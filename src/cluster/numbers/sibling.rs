@@ -122,11 +122,16 @@ impl Cluster<'_> {
 
     /// Whether the regular containers of a pod have had the time to stop, behind their hooks, some time after its deletion.
     fn have_had_their_time(&self, workload: WorkloadRef<'_>, time: Duration) -> bool {
-        self.containers(workload).all(|container| {
-            let hook = self.hook_of(container).and_then(|hook| hook.duration.upper);
-            let takes = if self.has_hook(container) { hook } else { Some(Duration::ZERO) };
-            takes.is_some_and(|takes| self.grace_after(container, whole_seconds(takes)) <= whole_seconds(time))
-        })
+        /// What a sidecar keeps of the grace period for its own stop.
+        const LAST_SECONDS: i64 = 10;
+        let is_late =
+            self.grace_of(workload).is_some_and(|it| it.seconds.saturating_sub(LAST_SECONDS) <= whole_seconds(time));
+        is_late
+            && self.containers(workload).all(|container| {
+                let hook = self.hook_of(container).and_then(|hook| hook.duration.upper);
+                let takes = if self.has_hook(container) { hook } else { Some(Duration::ZERO) };
+                takes.is_some_and(|takes| self.grace_after(container, whole_seconds(takes)) <= whole_seconds(time))
+            })
     }
 
     fn longest_waiting<'c>(&'c self, workload: WorkloadRef<'c>) -> Option<(ContainerRef<'c>, Duration)> {

@@ -192,13 +192,31 @@ impl Cluster<'_> {
             self.workloads_of_budget(one).any(|it| self.budgets_of(it).all(|budget| budget.id != other.id))
         };
         let (wide, narrow) = (second.object.name(), first.object.name());
-        match (has_more(second, first), has_more(first, second)) {
+        // The same number is then asked of fewer pods.
+        let would_block = |one: Of<'_, Budget>, other: Of<'_, Budget>| {
+            let mut left = self.workloads_of_budget(one).filter(|it| self.budgets_of(*it).all(|it| it.id != other.id));
+            let pods = left.try_fold(0, |pods: i64, it| Some(pods.saturating_add(self.replicas_of(it).lowest?)));
+            pods.zip(one.fewest_to_spare()).is_some_and(|(pods, enough)| (1..enough).contains(&pods))
+        };
+        let advice = match (has_more(second, first), has_more(first, second)) {
             (false, false) => format!("delete `{wide}` or `{narrow}`, or narrow a selector"),
             (true, false) => {
                 format!("narrow the selector of `{wide}`, which guards other pods, too, or delete `{narrow}`")
             }
             (_, true) => "narrow a selector: to delete a budget would leave other pods without one".to_owned(),
+        };
+        if would_block(first, second) || would_block(second, first) {
+            return format!(
+                "{advice}; with fewer pods write `maxUnavailable: 1` in place of `minAvailable`, or it blocks every drain"
+            );
         }
+        advice
+    }
+
+    /// With how many pods at least the budgets that are for a workload alone let one go.
+    pub fn fewest_for_budgets(&self, workload: WorkloadRef<'_>) -> Option<i64> {
+        let own = self.budgets_of(workload).filter(|budget| self.workloads_of_budget(*budget).nth(1).is_none());
+        own.filter_map(|budget| budget.fewest_to_spare()).max()
     }
 
     /// What to do about a budget whose pods cannot be counted.
@@ -216,7 +234,9 @@ impl Cluster<'_> {
             _ if alone => least,
             _ => {
                 let title = workload.title();
-                format!("narrow the selector so that it leaves out {title}, or {least}")
+                format!(
+                    "narrow the selector so that it leaves out {title}, or {least}, below the number of the other pods"
+                )
             }
         }
     }

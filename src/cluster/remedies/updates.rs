@@ -24,7 +24,7 @@ impl Cluster<'_> {
         let stop_first = || Repair::risky("stop the old pod before the new one starts");
         if self.surges_on_nodes(workload) {
             let (numbers, repair) = workload.stop_old_first(stop_first());
-            return (format!("set {numbers}"), repair);
+            return (format!("set {numbers}{GAP_ON_NODES}"), repair);
         }
         // Its autoscaler counts on more nodes anyway.
         if pods == 1
@@ -272,10 +272,12 @@ impl Cluster<'_> {
     /// How a bare Pod gives way to a Deployment.
     pub fn controller_advice(&self, pod: WorkloadRef<'_>) -> String {
         let step = match self.may_run_twice(pod).obstacle() {
-            None => "put its spec into the template of a Deployment, and delete the Pod once that runs",
+            None => {
+                "put its labels, annotations and spec into the template of a Deployment, and delete the Pod once the new one is Ready"
+            }
             // By default an update starts the new pod first.
             Some(_) => {
-                "put its spec into the template of a Deployment with `strategy: {type: Recreate}`; delete the Pod first, which an apply leaves running"
+                "put its labels, annotations and spec into the template of a Deployment with `strategy: {type: Recreate}`; delete the Pod first, which an apply leaves running"
             }
         };
         if self.store_in_pod(pod).is_some() { after_saving(step) } else { step.to_owned() }
@@ -288,6 +290,7 @@ impl Cluster<'_> {
         } else {
             "add `--leader-elect` if the program knows it"
         };
+        let elect = format!("{elect}, with the right to get, create and update `leases`");
         if pods > 1 {
             self.advise_recreate(workload, &format!("{elect}, or run one pod and "), "")
         } else {

@@ -7,8 +7,8 @@ use crate::cluster::relations::loose::OF_RELEASE;
 use crate::cluster::{Cluster, Need, Of, StrategyKind, Twice, WorkloadRef};
 use crate::finding::{Severity, Subject};
 use crate::model::{
-    Amount, Autoscaler, Body, Field, Mount, Object, PodTemplate, Problem, ProblemKind, REQUIRED, Rolling, Spanned,
-    Storage, Strategy, Workload, WorkloadKind,
+    Amount, Autoscaler, Field, Mount, PodTemplate, Problem, ProblemKind, REQUIRED, Rolling, Spanned, Storage, Strategy,
+    Workload, WorkloadKind,
 };
 use crate::repair::{Applicability, Change, Repair, Target, Value};
 use crate::source::Span;
@@ -64,21 +64,6 @@ impl Cluster<'_> {
             metadata.generate_name.is_absent() && ANEW.iter().all(|key| metadata.annotations.get(key).is_none())
         };
         self.is_delivered() && subject.object().and_then(|id| self.workload(id)).is_some_and(stays)
-    }
-
-    /// Whether an object that is refused today would block drains, take pods away, or add one where one may run.
-    pub fn would_harm_once_served(&self, Of { id, object, .. }: Of<'_, Object>) -> bool {
-        match &object.body {
-            Body::Budget(body) => self.would_block_once_valid(Of { id, object, body }),
-            Body::Autoscaler(body) => {
-                let scaled = body.target.as_ref().and_then(|target| self.named_by(Of { id, object, body }, target));
-                scaled.is_some_and(|workload| match self.replicas_of(workload).declared {
-                    Some(pods @ 2..) => body.max.known().is_some_and(|most| *most < pods),
-                    _ => self.may_need_turns(workload),
-                })
-            }
-            _ => false,
-        }
     }
 
     /// Whether a repair may be offered for what it makes of a workload as a whole: no second pod where there may be but
@@ -231,13 +216,6 @@ impl Cluster<'_> {
         may_harm && self.misspelled_fields().filter(is_dropped).any(|it| it.repair.as_ref() == Some(repair))
     }
 
-    /// Whether a repair spells the source of a volume. Without one that is an `emptyDir`, with all that was written so far.
-    pub fn spells_storage(&self, repair: &Repair) -> bool {
-        let [Change::Replace { at, key, value: None }] = repair.changes.as_slice() else { return false };
-        matches!(key.as_str(), "hostPath" | "persistentVolumeClaim")
-            && self.workload_at(at.base).is_some_and(|it| it.is_long_running())
-    }
-
     /// How many pods there are at most while a workload is updated.
     fn at_once(&self, workload: WorkloadRef<'_>, pods: i64) -> i64 {
         let pods = if workload.is_per_node() { 1 } else { pods };
@@ -254,7 +232,7 @@ impl Cluster<'_> {
         self.all_autoscalers().find(holds).and_then(|autoscaler| self.workload_of_autoscaler(autoscaler))
     }
 
-    fn workload_at(&self, place: Span) -> Option<WorkloadRef<'_>> {
+    pub(super) fn workload_at(&self, place: Span) -> Option<WorkloadRef<'_>> {
         let by_file = self.workloads_by_file.get_or_init(|| {
             let mut by_file: HashMap<_, Vec<_>> = HashMap::default();
             for workload in self.all_workloads() {

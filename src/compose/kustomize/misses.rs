@@ -82,7 +82,8 @@ impl Merge<'_> {
             None => match (of_other_kind(objects, kind, name), near()) {
                 (Some(other), _) => {
                     let related = Some((other.place(), "this has its name".to_owned()));
-                    help(Problem { related, ..problem }, format!("write `kind: {}` in `target`", other.kind()))
+                    let rest = if fits(other, patch) { "" } else { ", and the patch anew: that has other fields" };
+                    help(Problem { related, ..problem }, format!("write `kind: {}` in `target`{rest}", other.kind()))
                 }
                 (None, Some(near)) => {
                     let mut meant = objects.iter().filter(is_of_kind).filter(|object| object.name() == near);

@@ -25,7 +25,8 @@ impl Carrier<'_> {
         let Some(object) = object.filter(|it| self.world.origin(it.span).source != origin.source) else { return help };
         let named = help.strip_prefix("remove `").and_then(|rest| rest.split('`').next());
         let is_of_line =
-            ["remove it,", "remove the line", "remove the annotation"].iter().any(|it| help.starts_with(it));
+            ["remove it,", "remove the line", "remove the annotation"].iter().any(|it| help.starts_with(it))
+                || help.ends_with(", remove it");
         let marked = || self.text().get(place.start as usize..place.end as usize)?.split(':').next();
         if let Some(field) = named.or_else(|| marked().filter(|_| is_of_line)) {
             return format!("{help}{}", self.removal(field, object, origin));

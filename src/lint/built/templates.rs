@@ -42,8 +42,8 @@ impl Carrier<'_> {
                 "leave out `replicas` only where this autoscaler is printed, and at",
                 1,
             ),
-            "quorum-even-replicas" if template.contains("until ") && help.ends_with("list of members first") => {
-                format!("{help}, unless the template makes that from the number")
+            "quorum-even-replicas" if template.contains("until ") && help.contains("members first") => {
+                help.replacen("members first", "members first, unless the template makes that from the number", 1)
             }
             "missing-prestop-delay" | "missing-readiness-probe" => match offer.filter(|it| self.is_switched_off(it)) {
                 Some(it) => format!("switch on the one that the chart has: {}; or, in its place, {help}", it.message),
@@ -120,7 +120,7 @@ impl Carrier<'_> {
         self.pieces_of(other.span).windows(2).any(is_printed).then(|| {
             let kind = &other.kind.value;
             // Values hold no expressions.
-            if matches!(key, "port" | "targetPort") && self.remarks(finding.span).any(|it| it.is_key()) {
+            if matches!(key, "port" | "targetPort") && self.remarks(finding.span).any(Remark::is_key) {
                 format!("{before}give `{key}` the number of the port that is called `{value}` in the {kind}")
             } else {
                 format!("{before}give `{key}` the expression that prints `{value}` in the {kind}{rest}")

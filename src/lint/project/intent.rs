@@ -1,5 +1,5 @@
 //! What somebody wants as it is, and says so in a comment: budgets that block, pods that stop before new ones start, the
-//! number of replicas, the one node that they run on, requests for pods that are not Ready, and ports that lead nowhere.
+//! number of replicas, requests for pods that are not Ready, and ports that lead nowhere.
 
 use crate::document::Document;
 use crate::finding::{Label, Severity};
@@ -44,11 +44,11 @@ pub(super) fn settle<'f>(diagnostics: &mut [Diagnostic], file: impl Fn(SourceId)
                 };
                 file(place.source).and_then(|file| reason_at(file, place, &says_so))
             }
-            "pinned-to-node" if diagnostic.severity < Severity::Error => {
-                file(place.source).and_then(|file| hardware_near(file, place))
-            }
             "single-replica" => {
-                let says_so = |text: &str| ONE.iter().any(|words| text.contains(words)) && !text.contains("more than");
+                let says_so = |text: &str| {
+                    let has = |some: &[&str]| some.iter().any(|words| text.contains(words));
+                    has(ONE) && !has(&["at least", "more than", "in production", "for production"])
+                };
                 let mut keys = diagnostic.built.iter().flat_map(|built| &built.keys);
                 let in_values = || keys.find_map(|key| reason_at(file(key.source)?, *key, &says_so));
                 file(place.source).and_then(|file| reason_for(file, place, 1, ONE)).or_else(in_values)
@@ -66,12 +66,9 @@ pub(super) fn settle<'f>(diagnostics: &mut [Diagnostic], file: impl Fn(SourceId)
         diagnostic.severity = Severity::Info;
         let finding = &mut diagnostic.finding;
         finding.related = vec![Label { span: said, message: "it is meant to".to_owned() }];
-        let instead = match diagnostic.rule.id {
-            "pdb-blocks-eviction" => Some("write `maxUnavailable: 1` in its place while its nodes are replaced"),
-            "pinned-to-node" => Some("once another node has what it needs, select both by a label"),
-            _ => None,
-        };
-        finding.help = instead.map(str::to_owned).or(finding.help.take());
+        if diagnostic.rule.id == "pdb-blocks-eviction" {
+            finding.help = Some("write `maxUnavailable: 1` in its place while its nodes are replaced".to_owned());
+        }
         diagnostic.drop_repair();
     }
     for diagnostic in diagnostics.iter_mut().filter(|it| has_fix(it)) {
@@ -124,23 +121,6 @@ fn has_foreign_comment(file: &File, place: Span) -> bool {
     let comments = behind.lines().next().and_then(|line| Some(line.split_once(" #")?.1)).into_iter().chain(above);
     let letters = comments.flat_map(str::chars).filter(|letter| letter.is_alphabetic() && *letter > '\u{24f}');
     letters.count() >= LETTERS_OF_A_REASON
-}
-
-/// The nearest comment behind a place or above it, if it speaks of what only some nodes have.
-fn hardware_near(file: &File, place: Span) -> Option<Span> {
-    /// The head of a patch fits in between.
-    const LINES: usize = 12;
-    const HARDWARE: &[&str] =
-        &["aarch64", "amd64", "arm", "arm64", "avx", "coral", "dongle", "gpu", "igpu", "usb", "x86"];
-    let document = Document::around(file.source(), place)?;
-    let at = place.counted_from(document.base).start;
-    let text = |from: u32, to: u32| document.text.get(from as usize..to as usize).unwrap_or("");
-    let comment = comments_of_template(&document).into_iter().rfind(|it| !text(at, it.start).contains('\n'))?;
-    let said = text(comment.start, comment.end).to_ascii_lowercase();
-    let is_reason = said.split(|c: char| !c.is_ascii_alphanumeric()).any(|word| HARDWARE.contains(&word));
-    // A label that was switched off is no reason.
-    (is_reason && !said.contains(".io/") && text(comment.end, at).lines().count() <= LINES)
-        .then(|| comment.counted_to(document.base))
 }
 
 /// Words that say why there is one pod, and hold for an update, too.

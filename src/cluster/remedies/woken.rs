@@ -1,0 +1,87 @@
+//! What else happens when something begins to count that was dropped or refused so far.
+
+use crate::cluster::{Cluster, Of, WorkloadRef};
+use crate::finding::Finding;
+use crate::model::{Body, Budget, Object};
+use crate::repair::{Change, Repair};
+use crate::source::Span;
+
+impl Cluster<'_> {
+    /// Adds to the help of a finding about a field that does not count what mending it costs, and leaves that to a person.
+    pub fn minding_the_field(&self, mut finding: Finding) -> Finding {
+        let field = finding.repair.as_ref().and_then(woken_field);
+        // To remove what does not count changes nothing.
+        if field.is_none() && finding.repair.is_some() {
+            return finding;
+        }
+        if let Some(caution) = self.cost_of_field(field, finding.span) {
+            // Whether the number does harm shows when the fix is tried.
+            let is_tried = field == Some("replicas");
+            finding.help = finding.help.map(|help| format!("{help}; {caution}"));
+            finding.repair = finding.repair.filter(|_| is_tried);
+        }
+        finding
+    }
+
+    fn cost_of_field(&self, field: Option<&str>, place: Span) -> Option<&'static str> {
+        const ANEW: &str = "an object that exists without the field has to be created anew for that";
+        const SAVING: &str = "if it runs as it is, save its data first: they go with the pod";
+        if field == Some("clusterIP") {
+            return Some(ANEW);
+        }
+        let workload = self.workload_at(place).filter(WorkloadRef::is_long_running)?;
+        let pod = workload.template.as_ref()?;
+        let has_storage =
+            || !pod.spec.claims.is_empty() || workload.claim_templates > 0 || self.has_files_on_node(workload);
+        match field {
+            Some("podManagementPolicy" | "serviceName") => Some(ANEW),
+            Some("hostPath" | "persistentVolumeClaim") => {
+                Some("if it runs without the field, save its data first: they are in an `emptyDir`")
+            }
+            Some("volumeMounts") if has_storage() => Some(SAVING),
+            Some("replicas") => {
+                let harms = self.may_run_twice(workload).obstacle().is_some_and(|it| it.harms());
+                harms.then_some("it has one pod so far, and a second one may do harm")
+            }
+            _ => (pod.block.span.contains(place) && self.store_in_pod(workload).is_some()).then_some(SAVING),
+        }
+    }
+
+    /// Whether a budget has its amount in a field that does not count.
+    pub fn has_misspelled_amount(&self, budget: Of<'_, Budget>) -> bool {
+        let own = self.misspelled_fields().filter(|problem| budget.object.span.contains(problem.span));
+        own.filter_map(|problem| woken_field(problem.repair.as_ref()?))
+            .any(|it| matches!(it, "maxUnavailable" | "minAvailable"))
+    }
+
+    /// What to mind where an object that is refused today would block drains, take pods away, or add one where one may run.
+    pub fn harm_once_served(&self, Of { id, object, .. }: Of<'_, Object>) -> Option<String> {
+        match &object.body {
+            Body::Budget(body) => self
+                .would_block_once_valid(Of { id, object, body })
+                .then(|| "change its amount with that, which allows no eviction".to_owned()),
+            Body::Autoscaler(body) => {
+                let workload = self.named_by(Of { id, object, body }, body.target.as_ref()?)?;
+                match self.replicas_of(workload).declared {
+                    Some(pods @ 2..) => {
+                        let most = body.max.known().filter(|most| **most < pods)?;
+                        Some(format!("it then leaves at most {most} of {pods} pods"))
+                    }
+                    _ => self
+                        .may_need_turns(workload)
+                        .then(|| "first make sure that two pods may run at once".to_owned()),
+                }
+            }
+            _ => None,
+        }
+    }
+}
+
+/// The field that counts after a repair, by its new name or in its new place.
+fn woken_field(repair: &Repair) -> Option<&str> {
+    repair.changes.iter().find_map(|change| match change {
+        Change::Replace { key, .. } => Some(key.as_str()),
+        Change::Move { to, .. } => to.path.last().map(String::as_str),
+        _ => None,
+    })
+}
