@@ -30,6 +30,9 @@ impl Cluster<'_> {
             return Some(ANEW);
         }
         let workload = self.workload_at(place).filter(WorkloadRef::is_long_running)?;
+        if workload.selector.as_ref().is_some_and(|it| it.span.contains(place) && !it.is_empty() && !it.is_flat) {
+            return Some("but where it runs already, remove what does not count: a selector cannot be changed");
+        }
         let pod = workload.template.as_ref()?;
         let has_storage =
             || !pod.spec.claims.is_empty() || workload.claim_templates > 0 || self.has_files_on_node(workload);

@@ -78,6 +78,7 @@ pub(super) fn resolve<'s>(
             values.push((name, value.clone()));
         } else if !object.is_partial {
             let problem = refused(var.place, format!("{} has no field `{path}`", object.title()));
+            let problem = help(problem, "correct `fieldpath`, or add that field to the object");
             problems.push(Problem { related: Some((object.place(), "it is this one".to_owned())), ..problem });
         }
     }
