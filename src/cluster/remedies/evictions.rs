@@ -188,13 +188,14 @@ impl Cluster<'_> {
 
     /// What to do about two budgets over the same pods.
     pub fn overlap_advice(&self, first: Of<'_, Budget>, second: Of<'_, Budget>) -> String {
-        let has_more = |one, other: Of<'_, Budget>| {
-            self.workloads_of_budget(one).any(|it| self.budgets_of(it).all(|budget| budget.id != other.id))
+        let is_outside = |workload: WorkloadRef<'_>, other: Of<'_, Budget>| {
+            self.budgets_of(workload).all(|budget| budget.id != other.id)
         };
+        let has_more = |one, other| self.workloads_of_budget(one).any(|it| is_outside(it, other));
         let (wide, narrow) = (second.object.name(), first.object.name());
         // The same number is then asked of fewer pods.
         let would_block = |one: Of<'_, Budget>, other: Of<'_, Budget>| {
-            let mut left = self.workloads_of_budget(one).filter(|it| self.budgets_of(*it).all(|it| it.id != other.id));
+            let mut left = self.workloads_of_budget(one).filter(|it| is_outside(*it, other));
             let pods = left.try_fold(0, |pods: i64, it| Some(pods.saturating_add(self.replicas_of(it).lowest?)));
             pods.zip(one.fewest_to_spare()).is_some_and(|(pods, enough)| (1..enough).contains(&pods))
         };

@@ -15,10 +15,10 @@ pub(super) fn settle<'f>(diagnostics: &mut [Diagnostic], file: impl Fn(SourceId)
     let told = |it: &&mut Diagnostic| !it.is_live && (it.severity > Severity::Info || has_fix(it));
     for diagnostic in diagnostics.iter_mut().filter(told) {
         let place = diagnostic.finding.span;
+        // What a chart's values set is explained there.
+        let mut keys = diagnostic.built.iter().flat_map(|built| &built.keys);
         let said = match diagnostic.rule.id {
             "pdb-blocks-eviction" => {
-                // What a chart's values set is explained there.
-                let mut keys = diagnostic.built.iter().flat_map(|built| &built.keys);
                 let in_values = || keys.find_map(|key| said_above(file(key.source)?, *key));
                 file(place.source)
                     .and_then(|file| said_at(file, place).or_else(|| annotated_at(file, place)))
@@ -32,7 +32,6 @@ pub(super) fn settle<'f>(diagnostics: &mut [Diagnostic], file: impl Fn(SourceId)
                 let reason =
                     |file| reason_at(file, place, &accepts_gap).or_else(|| reason_for(file, place, 1, NEVER_TWO));
                 let is_advised = |text: &str| text.contains("recommend") && text.contains("recreate");
-                let mut keys = diagnostic.built.iter().flat_map(|built| &built.keys);
                 let in_values = || keys.find_map(|key| reason_at(file(key.source)?, *key, &is_advised));
                 file(place.source).and_then(reason).or_else(in_values)
             }
@@ -49,7 +48,6 @@ pub(super) fn settle<'f>(diagnostics: &mut [Diagnostic], file: impl Fn(SourceId)
                     let has = |some: &[&str]| some.iter().any(|words| text.contains(words));
                     has(ONE) && !has(&["at least", "more than", "in production", "for production"])
                 };
-                let mut keys = diagnostic.built.iter().flat_map(|built| &built.keys);
                 let in_values = || keys.find_map(|key| reason_at(file(key.source)?, *key, &says_so));
                 file(place.source).and_then(|file| reason_for(file, place, 1, ONE)).or_else(in_values)
             }
