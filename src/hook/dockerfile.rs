@@ -1,4 +1,4 @@
-//! What a Dockerfile says that its image starts.
+//! What a Dockerfile says that its image starts, and whether it adds other programs.
 
 /// The last stage of a Dockerfile, with what it has from the stages below it.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -14,6 +14,47 @@ pub struct Dockerfile {
     /// Whether any stage takes files of the project.
     pub takes_files: bool,
     shell: Option<Vec<String>>,
+    /// `WORKDIR`, without a slash at its end.
+    folder: String,
+    /// Whether it runs a command, or sets `PATH`.
+    installs: bool,
+    /// The names of what is copied to where programs are looked for, or over such a folder.
+    among_programs: Vec<String>,
+}
+
+impl Dockerfile {
+    /// Whether the image may have other programs than those of its base, and the one that it starts.
+    pub(crate) fn may_add_programs(&self) -> bool {
+        let started = self.entrypoint.as_ref().or(self.command.as_ref());
+        let program = started.and_then(|call| call.words.first()).map(|word| last_part(word));
+        self.installs
+            || started.is_some_and(|call| call.is_shell_form)
+            || self.among_programs.iter().any(|name| Some(name.as_str()) != program)
+    }
+
+    /// A path in the image from its root, without a slash at its end.
+    fn path(&self, written: &str) -> String {
+        let start = if written.starts_with('/') { "" } else { &self.folder };
+        let parts = written.split('/').filter(|part| !["", "."].contains(part));
+        parts.fold(start.to_owned(), |path, part| format!("{path}/{part}"))
+    }
+
+    /// Notes the arguments of a `COPY`. Nothing tells a file from a folder there.
+    fn copy(&mut self, arguments: &str) {
+        let words = arguments.split([' ', '\t', '[', ']', '"', ',']);
+        let mut paths = words.filter(|word| !word.is_empty() && !word.starts_with("--"));
+        let target = self.path(paths.next_back().unwrap_or(""));
+        let is_for_programs = |folder: &str| ["bin", "sbin", "busybox"].contains(&last_part(folder));
+        if ["", "/usr", "/usr/local"].contains(&target.as_str()) || target.contains('$') || is_for_programs(&target) {
+            self.among_programs.extend(paths.map(|path| last_part(path).to_owned()));
+        } else if let Some((_, name)) = target.rsplit_once('/').filter(|(folder, _)| is_for_programs(folder)) {
+            self.among_programs.push(name.to_owned());
+        }
+    }
+}
+
+fn last_part(path: &str) -> &str {
+    path.rsplit('/').next().unwrap_or(path)
 }
 
 /// What is started.
@@ -72,7 +113,13 @@ pub fn dockerfile(text: &str) -> Option<Dockerfile> {
             }
             "SHELL" => stage.image.shell = serde_json::from_str(rest).ok(),
             "STOPSIGNAL" => stage.image.stop_signal = Some(rest.to_owned()),
-            "COPY" | "ADD" => stage.image.takes_files |= !rest.contains("--from="),
+            "COPY" | "ADD" => {
+                stage.image.takes_files |= !rest.contains("--from=");
+                stage.image.copy(rest);
+            }
+            "WORKDIR" => stage.image.folder = stage.image.path(rest.trim_matches('"')),
+            "RUN" => stage.image.installs = true,
+            "ENV" => stage.image.installs |= rest.split([' ', '\t', '=']).any(|word| word == "PATH"),
             _ => {}
         }
     }
@@ -178,6 +225,25 @@ mod tests {
     fn an_entrypoint_forgets_the_command_below_it() {
         let own = "FROM debian\nCMD [\"a\"]\nENTRYPOINT [\"b\"]\n";
         assert_eq!(words(own), Some((vec!["b".to_owned()], vec!["a".to_owned()])));
+    }
+
+    #[test]
+    fn other_programs_may_come_with_folders_and_commands() {
+        for (lines, may) in [
+            ("COPY --from=build /out/tide /", false),
+            ("COPY --from=build /out/main /usr/local/bin/tide", false),
+            ("COPY --from=build /etc/ssl/certs /etc/ssl/certs", false),
+            ("WORKDIR /app\nCOPY --from=build /out .", false),
+            ("COPY --from=build /out .", true),
+            ("COPY --from=build /bin/dash /bin/sh", true),
+            ("COPY --from=build [\"/tools/\", \"/usr/bin/\"]", true),
+            ("ADD rootfs.tar.gz /", true),
+            ("ENV PATH=/tools", true),
+            ("RUN [\"/install\"]", true),
+        ] {
+            let text = format!("FROM golang AS build\nRUN make\nFROM scratch\n{lines}\nENTRYPOINT [\"/tide\"]\n");
+            assert_eq!(dockerfile(&text).unwrap().may_add_programs(), may, "{lines}");
+        }
     }
 
     #[test]

@@ -18,6 +18,12 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
             } else {
                 (container.without_delay(), cluster.sleep_instead(container, *meant))
             };
+            let built = cluster.bare_base(container);
+            let why = match &built {
+                Some((recipe, base)) => format!("`{recipe}` builds it upon `{base}`"),
+                None if program == "sleep" => "an image without coreutils".to_owned(),
+                None => "an image without a shell and coreutils".to_owned(),
+            };
             let mut finding = Finding::at(
                 place,
                 format!("the image of container `{name}` has no `{program}`: the hook fails at once{harm}"),
@@ -25,18 +31,15 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
             .label(format!("`{program}` does not exist there"))
             .because(
                 image,
-                if program == "sleep" {
-                    "an image without coreutils"
-                } else {
-                    "an image without a shell and coreutils"
-                },
-            )
+why            )
             .help(advice.unwrap_or_else(|| format!("take a variant of the image that has `{program}`, or from Kubernetes 1.30 on `sleep` in place of `exec`")))
             .repair(cluster.sleep_in_place_of(container, "exec", *meant))
             .about(container.subject());
             let tidies_up = cluster.hook_words(container).last().is_some_and(|script| script.starts_with("rm "));
             if tidies_up && meant.is_zero() && !cluster.is_exposed(container) {
                 finding = finding.severity(Severity::Info);
+            } else if built.is_some() {
+                finding = finding.severity(Severity::Warning);
             }
             finding.timeline = cluster.timeline(container);
             out.push(finding);

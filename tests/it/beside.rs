@@ -470,6 +470,32 @@ fn no_command_is_advised_that_the_image_lacks() {
 }
 
 #[test]
+fn a_hook_finds_no_shell_in_an_image_that_is_built_without_one() {
+    let found = |image: &str, stage: &str, more: &str| {
+        let hook = "lifecycle: {preStop: {exec: {command: [sh, -c, sleep 10]}}}";
+        let deployment = deployment(&format!("          image: {image}\n          {hook}\n          {more}"));
+        let recipe = format!("FROM golang:1 AS go\nCOPY . .\nFROM {stage}\nCOPY --from=go /tide /\nCMD [\"/tide\"]\n");
+        let folder = project(&[("k8s/web.yaml", &deployment), ("k8s/service.yaml", SERVICE), ("Dockerfile", &recipe)]);
+        let out = run(&folder, &["--output-format=json", "--select=prestop-needs-shell-in-image"]).1;
+        serde_json::from_str::<serde_json::Value>(&out).unwrap()["diagnostics"][0].clone()
+    };
+    let own = "example/tide:3f2c1ab";
+    for base in ["scratch", "gcr.io/distroless/static:nonroot"] {
+        let found = found(own, base, "");
+        assert_eq!(found["severity"], "warning", "{base}");
+        assert_eq!(found["related"][0]["message"], format!("`Dockerfile` builds it upon `{base}`"));
+    }
+    for (image, stage, more) in [
+        (own, "gcr.io/distroless/static:debug", ""),
+        (own, "scratch\nCOPY --from=busybox /bin /bin", ""),
+        (own, "scratch", "livenessProbe: {exec: {command: [sh, -c, /tide check]}}"),
+        ("example/pond:1.2.3", "scratch", ""),
+    ] {
+        assert!(found(image, stage, more).is_null(), "{image} {stage} {more}");
+    }
+}
+
+#[test]
 fn a_runbook_that_scales_to_no_pod_has_to_scale_up_itself() {
     let web = "apiVersion: apps/v1\nkind: Deployment\nmetadata: {name: web}\nspec:\n  replicas: 2\n  selector: {matchLabels: {app: web}}\n  \
                template: {metadata: {labels: {app: web}}, spec: {containers: [{name: web, image: 'shop.net/web:1'}]}}\n---\n\

@@ -6,7 +6,6 @@ use std::time::Duration;
 use crate::cluster::platform::habits::{is_helper, is_server, outlives};
 use crate::cluster::platform::image::{is_proxy, is_sidecar};
 use crate::cluster::platform::mounted::file_at;
-use crate::cluster::platform::shellless::in_place;
 use crate::cluster::{Cluster, ContainerRef, DeafProgram, Feature, WorkloadRef};
 use crate::finding::{Event, Phase, Timeline};
 use crate::hook::{self, Handler, Hook, Ineffective, Surroundings, Variable};
@@ -240,7 +239,7 @@ impl Cluster<'_> {
             };
             let known = self.has(Feature::NativeSleep) || !matches!(container.pre_stop(), Some(Action::Sleep { .. }));
             let hook = if known { hook } else { hook.failing(Ineffective::NotInKubernetes) };
-            hooks.push((container.index, in_place(hook, template, container.container)));
+            hooks.push((container.index, self.in_place(hook, template, container)));
         }
         hooks
     }

@@ -94,52 +94,62 @@ impl Cluster<'_> {
     /// Whether a container's image is known to have no `sh`.
     pub fn lacks_sh(&self, container: ContainerRef<'_>) -> bool {
         !runs_one_itself(container.container)
-            && container.image().is_some_and(|image| lacks(&Image::parse(image), "sh"))
+            && (container.image().is_some_and(|image| lacks(&Image::parse(image), "sh"))
+                || self.bare_base(container).is_some())
     }
 
     /// Whether a container's image has no `sleep`, by its name or by how the project builds its images.
     pub(in crate::cluster) fn lacks_sleep(&self, container: ContainerRef<'_>) -> bool {
-        let has_none = |image: &Image<'_>| image.repository == "scratch" || lacks(image, "sleep");
+        let has_none = |image: &Image<'_>| lacks(image, "sleep");
         !runs_one_itself(container.container)
             && (container.image().map(Image::parse).is_some_and(|image| has_none(&image))
                 || self.is_built_bare(container, has_none))
     }
+
+    /// The Dockerfile of a container's image and its base, where that has no shell and nothing says that one is added.
+    pub fn bare_base(&self, container: ContainerRef<'_>) -> Option<(String, String)> {
+        let (path, recipe) = self.own_recipe(container).filter(|_| !lives_by_one(container.container))?;
+        (!recipe.may_add_programs() && lacks(&Image::parse(&recipe.base), "sh")).then_some((path, recipe.base))
+    }
+
+    /// A hook as it is where its container runs: one whose program does not exist there fails at once.
+    pub(in crate::cluster) fn in_place(&self, hook: Hook, template: &PodTemplate, container: ContainerRef<'_>) -> Hook {
+        let Some(Action::Exec { command: words }) = container.pre_stop() else { return hook };
+        let Some(program) = words.first().and_then(Field::known) else { return hook };
+        let Some(name) = usual_program(program).filter(|_| !runs_one_itself(container.container)) else { return hook };
+        let (is_bare, program, meant) = (name == program, program.clone(), hook.delay.lower);
+        if runs_on_windows(template, container.container) {
+            // `curl.exe` and `timeout.exe` are part of Windows.
+            let exists = matches!(name, "curl" | "timeout") && is_bare;
+            return if exists { hook } else { hook.failing(Ineffective::NotOnWindows { program, meant }) };
+        }
+        let base = self.bare_base(container).map(|(_, base)| base);
+        let image = base.as_deref().or(container.image()).filter(|_| !mounts_programs(container.container));
+        let Some(image) = image.map(Image::parse) else { return hook };
+        // A shell may be there, and what its script waits with may not.
+        let script = words.iter().skip(1).filter_map(Field::known);
+        let sleeps =
+            !meant.is_zero() && script.flat_map(|word| word.split_whitespace()).any(|word| word.ends_with("sleep"));
+        let missing = if lacks(&image, name) {
+            Some(program)
+        } else {
+            (sleeps && lacks(&image, "sleep")).then(|| "sleep".to_owned())
+        };
+        match missing {
+            Some(program) => hook.failing(Ineffective::NotInImage { program, meant }),
+            None => hook,
+        }
+    }
 }
 
-/// A hook as it is where its container runs: one whose program does not exist there fails at once.
-pub(in crate::cluster) fn in_place(hook: Hook, template: &PodTemplate, container: &Container) -> Hook {
-    let words = match container.lifecycle.as_ref().and_then(|lifecycle| lifecycle.pre_stop.as_ref()?.action.as_ref()) {
-        Some(action) => match &action.value {
-            Action::Exec { command } => command,
-            _ => return hook,
-        },
-        None => return hook,
-    };
-    let Some(program) = words.first().and_then(Field::known) else { return hook };
-    let Some(name) = usual_program(program) else { return hook };
-    if runs_one_itself(container) {
-        return hook;
-    }
-    let (is_bare, program, meant) = (name == program, program.clone(), hook.delay.lower);
-    if runs_on_windows(template, container) {
-        // `curl.exe` and `timeout.exe` are part of Windows.
-        let exists = matches!(name, "curl" | "timeout") && is_bare;
-        return if exists { hook } else { hook.failing(Ineffective::NotOnWindows { program, meant }) };
-    }
-    let Some(image) = container.image().map(Image::parse).filter(|_| !mounts_programs(container)) else { return hook };
-    // A shell may be there, and what its script waits with may not.
-    let script = words.iter().skip(1).filter_map(Field::known);
-    let sleeps =
-        !meant.is_zero() && script.flat_map(|word| word.split_whitespace()).any(|word| word.ends_with("sleep"));
-    let missing = if lacks(&image, name) {
-        Some(program)
-    } else {
-        (sleeps && lacks(&image, "sleep")).then(|| "sleep".to_owned())
-    };
-    match missing {
-        Some(program) => hook.failing(Ineffective::NotInImage { program, meant }),
-        None => hook,
-    }
+/// Whether a probe or a postStart hook runs one of the programs. Nobody overlooks it when these fail, so the image has it.
+fn lives_by_one(container: &Container) -> bool {
+    let probes = [&container.readiness, &container.liveness, &container.startup].into_iter().flatten();
+    let started = container.lifecycle.as_ref().and_then(|it| it.post_start.as_ref()?.action.as_ref());
+    probes.filter_map(|probe| probe.action.as_ref()).chain(started).any(|action| match &action.value {
+        Action::Exec { command } => command.first().and_then(|word| usual_program(word.known()?)).is_some(),
+        _ => false,
+    })
 }
 
 /// Whether a volume may bring programs along that the image lacks.
@@ -172,15 +182,16 @@ fn lacks(image: &Image<'_>, program: &str) -> bool {
         let (version, since) = (image.version(), row.since.as_deref().map(data::version));
         since.is_some_and(|since| !version.is_empty() && version < since)
     };
-    ROWS.iter().filter(known).any(|row| {
-        matches(&row.image, image.repository)
-            && (row.tags.is_empty() || holds(&row.tags))
-            && !holds(&row.but)
-            && !row.except.iter().any(|name| image.name.starts_with(name.as_str()))
-            && !row.has.iter().any(|has| has == program)
-            && (row.lacks.is_empty() || row.lacks.iter().any(|lacks| lacks == program))
-            && !old(row)
-    })
+    image.repository == "scratch"
+        || ROWS.iter().filter(known).any(|row| {
+            matches(&row.image, image.repository)
+                && (row.tags.is_empty() || holds(&row.tags))
+                && !holds(&row.but)
+                && !row.except.iter().any(|name| image.name.starts_with(name.as_str()))
+                && !row.has.iter().any(|has| has == program)
+                && (row.lacks.is_empty() || row.lacks.iter().any(|lacks| lacks == program))
+                && !old(row)
+        })
 }
 
 /// Whether a container runs on Windows, as its pod or its image says.
