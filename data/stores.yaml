@@ -21,6 +21,7 @@
 #             variables in one item count together
 # waits       whether a second one runs on for half a minute or more while it waits for the lock of the first. Those that end at
 #             once may never be seen running.
+# standby     a script that a readiness probe runs where a second one is made to wait for that lock, and to take over
 # expendable  whether many run it without a volume, and get along with the loss
 # partner     a server whose data have to last as long as its own, where a variable with this end names one
 # source      what happens to the second one, or why there must not be any
@@ -82,6 +83,7 @@
   port: 1521
   folders: [/opt/oracle/oradata]
   without: [sqlplus]
+  standby: checkDBLockStatus.sh
   source: https://github.com/oracle/docker-images/tree/main/OracleDatabase/SingleInstance
 
 - name: Dragonfly

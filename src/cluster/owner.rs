@@ -12,6 +12,7 @@ use super::relations::quotas::Quotas;
 use super::{Cluster, Purpose, relations};
 use crate::join::Join;
 use crate::model::{ArgoSync, Body, Object};
+use crate::source::Source;
 
 /// What is known of a project's owner and his clusters.
 #[derive(Clone, Default)]
@@ -61,6 +62,7 @@ impl Cluster<'_> {
     pub(crate) fn know_owner<'p>(
         &mut self,
         objects: impl Iterator<Item = &'p Object>,
+        files: impl Iterator<Item = &'p Source> + Clone,
         releases: impl Iterator<Item = &'p str>,
         join: Join<'_>,
     ) {
@@ -72,6 +74,8 @@ impl Cluster<'_> {
         self.owner.syncs =
             relations::server_side::syncs(others().filter(|it| self.purposes.of_file(it.span) < Purpose::Aside));
         self.owner.priorities = Priorities::of(others());
+        let used = others().filter(|it| self.purposes.of_file(it.span) == Purpose::Use);
+        self.owner.provided = Arc::new(Provided::of(used, files));
         self.owner.with_quota = Quotas::of(&tellers.others, &self.purposes);
         self.owner.google_gateways = GoogleGateways::of(others());
         self.owner.images_to_fill_in = images_to_fill_in(others());

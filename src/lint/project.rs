@@ -155,8 +155,7 @@ impl<'f> Project<'f> {
         let makers = all.clone().filter(|file| file.makes_budgets && Purpose::of(&file.source) < Purpose::Aside);
         cluster.know_budget_maker(makers.map(|file| &file.source.path).min().cloned());
         cluster.know_syncs_in_values(all.clone().any(|file| file.syncs_on_server));
-        cluster.know_storage(all.clone().flat_map(|file| &file.objects), all.clone().map(|file| &file.source));
-        cluster.know_owner(all.flat_map(|file| &file.objects), releases, join);
+        cluster.know_owner(all.clone().flat_map(|file| &file.objects), all.map(|file| &file.source), releases, join);
         if let Some(worlds) = worlds.filter(|worlds| worlds.has_left_over()) {
             let folder = |id: SourceId| by_id.get(id.0 as usize)?.map(|file| folder_of(file.source.location()));
             cluster.put_aside(|id| folder(id).is_some_and(|folder| worlds.is_left_over(folder)));

@@ -1,7 +1,5 @@
 //! The storage that a whole project provides. It is mostly applied apart from the claims, and perhaps to another cluster.
 
-use std::sync::Arc;
-
 use foldhash::HashMap;
 
 use super::moving::reach_by;
@@ -51,6 +49,19 @@ struct Supply {
 }
 
 impl Provided {
+    /// As the objects that a project uses say, and the paths of its files.
+    pub(in crate::cluster) fn of<'p>(
+        objects: impl Iterator<Item = &'p Object>,
+        mut files: impl Iterator<Item = &'p Source> + Clone,
+    ) -> Self {
+        let mut words = files.clone().flat_map(|file| file.within_project().split(['/', '-', '_', '.']));
+        let is_plain_k3s = files.any(|it| it.within_project().contains("k3s") && Purpose::of(it) == Purpose::Use)
+            && !words.any(|it| BESIDE_K3S.contains(&it));
+        let mut provided = Self { is_plain_k3s, ..Self::default() };
+        objects.for_each(|it| provided.learn(it));
+        provided
+    }
+
     fn learn(&mut self, object: &Object) {
         let text = |field: &Field<String>| field.known().cloned().unwrap_or_default();
         let (of_node, of_network, names) = match &object.body {
@@ -105,20 +116,6 @@ impl Provided {
 }
 
 impl Cluster<'_> {
-    /// Learns it from the objects of a project, and from the paths of its files.
-    pub(crate) fn know_storage<'p>(
-        &mut self,
-        objects: impl Iterator<Item = &'p Object>,
-        mut files: impl Iterator<Item = &'p Source> + Clone,
-    ) {
-        let mut words = files.clone().flat_map(|file| file.within_project().split(['/', '-', '_', '.']));
-        let is_plain_k3s = files.any(|it| it.within_project().contains("k3s") && Purpose::of(it) == Purpose::Use)
-            && !words.any(|it| BESIDE_K3S.contains(&it));
-        let mut provided = Provided { is_plain_k3s, ..Provided::default() };
-        objects.filter(|it| self.purposes.of_file(it.span) == Purpose::Use).for_each(|it| provided.learn(it));
-        self.owner.provided = Arc::new(provided);
-    }
-
     /// Why a pod on another node may not wait for a claim after all, as the end of a sentence.
     /// Source: kubernetes `pkg/kubelet/volumemanager/populator`, `processPodVolumes`; <https://docs.k3s.io/storage>
     pub fn doubt_about(&self, workload: WorkloadRef<'_>, held: HeldClaim<'_>) -> Option<&'static str> {

@@ -89,11 +89,11 @@ impl Store<'_> {
     }
 
     /// Whether a second server is made to wait for the lock of the first, and to take over then.
-    /// Source: oracle/docker-images `OracleDatabase/SingleInstance/extensions/k8s`.
     pub fn stands_by(&self) -> bool {
+        let Some(script) = system_of(self.container).and_then(|it| it.standby.as_ref()) else { return false };
         let asked = self.container.readiness.as_ref().and_then(|probe| probe.action.as_ref());
         let Some(Action::Exec { command }) = asked.map(|action| &action.value) else { return false };
-        command.iter().filter_map(Field::known).any(|word| word.contains("checkDBLockStatus.sh"))
+        command.iter().filter_map(Field::known).any(|word| word.contains(script))
     }
 
     /// Whether its data are in a folder of its node, which another node does not have.

@@ -43,6 +43,8 @@ pub(super) struct System {
     #[serde(default)]
     pub(super) waits: bool,
     #[serde(default)]
+    pub(super) standby: Option<String>,
+    #[serde(default)]
     pub(super) expendable: bool,
     #[serde(default)]
     pub(super) partner: Option<Partner>,
