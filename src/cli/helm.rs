@@ -100,6 +100,8 @@ impl Helm {
         let home = home.ok_or_else(|| Refusal::NotStarted("no temporary folder can be made".to_owned()))?;
         let mut command = Command::new(&self.program);
         command.env_clear().env("HOME", home.path()).env("HELM_NO_PLUGINS", "1").env("KUBECONFIG", "/dev/null");
+        // Helm lives for a tenth of a second, and by default collects garbage for a good part of it.
+        command.env("GOGC", "400").env("GOMEMLIMIT", "1GiB");
         command.args(["template", release]).arg(chart);
         command.args(["--namespace", NAMESPACE, "--skip-tests", "--kube-version"]).arg(format!("{version}.0"));
         // Without a cluster, Helm knows versions, and no kinds in them: `.Capabilities.APIVersions.Has "batch/v1/CronJob"`.
