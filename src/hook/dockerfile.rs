@@ -18,18 +18,24 @@ pub struct Dockerfile {
     folder: String,
     /// Whether it runs a command, or sets `PATH`.
     installs: bool,
-    /// The names of what is copied to where programs are looked for, or over such a folder.
-    among_programs: Vec<String>,
+    /// The names that it gives to files where programs are looked for.
+    programs: Vec<String>,
+    /// The names of what it copies into or over such a folder: files, or folders full of them.
+    poured: Vec<String>,
 }
 
 impl Dockerfile {
-    /// Whether the image may have other programs than those of its base, and the one that it starts.
-    pub(crate) fn may_add_programs(&self) -> bool {
-        let started = self.entrypoint.as_ref().or(self.command.as_ref());
-        let program = started.and_then(|call| call.words.first()).map(|word| last_part(word));
+    /// The name of the program that the image starts.
+    pub(crate) fn program(&self) -> Option<&str> {
+        Some(last_part(self.entrypoint.as_ref().or(self.command.as_ref())?.words.first()?))
+    }
+
+    /// Whether the image may have one of some programs although its base does not.
+    pub(crate) fn may_add(&self, wanted: &[&str]) -> bool {
+        let mut known = self.programs.iter().map(String::as_str).chain(self.program());
         self.installs
-            || started.is_some_and(|call| call.is_shell_form)
-            || self.among_programs.iter().any(|name| Some(name.as_str()) != program)
+            || known.any(|name| wanted.contains(&name) || name.contains('$') || name.strip_suffix(".sh").is_some())
+            || self.poured.iter().any(|name| Some(name.as_str()) != self.program())
     }
 
     /// A path in the image from its root, without a slash at its end.
@@ -46,9 +52,9 @@ impl Dockerfile {
         let target = self.path(paths.next_back().unwrap_or(""));
         let is_for_programs = |folder: &str| ["bin", "sbin", "busybox"].contains(&last_part(folder));
         if ["", "/usr", "/usr/local"].contains(&target.as_str()) || target.contains('$') || is_for_programs(&target) {
-            self.among_programs.extend(paths.map(|path| last_part(path).to_owned()));
+            self.poured.extend(paths.map(|path| last_part(path).to_owned()));
         } else if let Some((_, name)) = target.rsplit_once('/').filter(|(folder, _)| is_for_programs(folder)) {
-            self.among_programs.push(name.to_owned());
+            self.programs.push(name.to_owned());
         }
     }
 }
@@ -231,7 +237,7 @@ mod tests {
     fn other_programs_may_come_with_folders_and_commands() {
         for (lines, may) in [
             ("COPY --from=build /out/tide /", false),
-            ("COPY --from=build /out/main /usr/local/bin/tide", false),
+            ("COPY --from=build /out/main /usr/local/bin/migrate", false),
             ("COPY --from=build /etc/ssl/certs /etc/ssl/certs", false),
             ("WORKDIR /app\nCOPY --from=build /out .", false),
             ("COPY --from=build /out .", true),
@@ -242,7 +248,7 @@ mod tests {
             ("RUN [\"/install\"]", true),
         ] {
             let text = format!("FROM golang AS build\nRUN make\nFROM scratch\n{lines}\nENTRYPOINT [\"/tide\"]\n");
-            assert_eq!(dockerfile(&text).unwrap().may_add_programs(), may, "{lines}");
+            assert_eq!(dockerfile(&text).unwrap().may_add(&["sh"]), may, "{lines}");
         }
     }
 

@@ -480,8 +480,8 @@ fn a_hook_finds_no_shell_in_an_image_that_is_built_without_one() {
         serde_json::from_str::<serde_json::Value>(&out).unwrap()["diagnostics"][0].clone()
     };
     let own = "example/tide:3f2c1ab";
-    for base in ["scratch", "gcr.io/distroless/static:nonroot"] {
-        let found = found(own, base, "");
+    for (image, base) in [(own, "scratch"), ("ghcr.io/harbour/tide:1.2.3", "gcr.io/distroless/static:nonroot")] {
+        let found = found(image, base, "");
         assert_eq!(found["severity"], "warning", "{base}");
         assert_eq!(found["related"][0]["message"], format!("`Dockerfile` builds it upon `{base}`"));
     }
@@ -490,6 +490,8 @@ fn a_hook_finds_no_shell_in_an_image_that_is_built_without_one() {
         (own, "scratch\nCOPY --from=busybox /bin /bin", ""),
         (own, "scratch", "livenessProbe: {exec: {command: [sh, -c, /tide check]}}"),
         ("example/pond:1.2.3", "scratch", ""),
+        ("tide:1.2.3", "scratch", ""),
+        ("example/tide:1.2.3", "scratch\nCOPY --from=example/tide /etc/tide /etc/tide", ""),
     ] {
         assert!(found(image, stage, more).is_null(), "{image} {stage} {more}");
     }

@@ -76,6 +76,24 @@ impl Cluster<'_> {
         (!is_upon_own && recipe.takes_files && stops_by_term).then_some((path, recipe))
     }
 
+    /// The only Dockerfile of a small repository that builds and starts a program with the name of a container's image.
+    pub(super) fn recipe_by_program(&self, container: ContainerRef<'_>) -> Option<(String, Dockerfile)> {
+        /// Each is read for each container.
+        const MOST: usize = 8;
+        let image = Image::parse(container.container.image_or_pattern()?);
+        let is_official = !image.repository.contains('/') && image.tag.is_some_and(|tag| tag != "latest");
+        let repository = self.repository(container).filter(|_| !is_official)?;
+        let recipes = Some(recipes(&repository)).filter(|all| all.len() <= MOST)?;
+        let texts = recipes.into_iter().filter_map(|(path, _)| Some((path, self.read(&repository, path)?)));
+        let mut naming = texts.filter(|(_, text)| text.contains(image.name));
+        let (path, text) = naming.next().filter(|_| naming.next().is_none())?;
+        // It may take the program from the very image that others have published.
+        let is_taken = image.repository.contains('/') && text.contains(image.repository)
+            || text.contains(&format!("{}:", image.name));
+        let recipe = hook::dockerfile(&text).filter(|it| it.takes_files && it.program() == Some(image.name))?;
+        (!is_taken).then(|| (path.to_owned(), recipe))
+    }
+
     /// Whether the image of a container is one with such a name, or built upon one to start its program.
     pub(in crate::cluster) fn is_upon(&self, container: ContainerRef<'_>, is_meant: impl Fn(&str) -> bool) -> bool {
         let starts = |call: &Call| {
