@@ -1,36 +1,39 @@
 //! Comments that forbid a second pod.
 
-/// What they say, in small letters.
+/// What they say, in [`plain`] words. `|` parts what may stand in one place, and `_` is for a few words or none.
 const FORBIDDING: &[&str] = &[
-    "can't scale",
-    "cannot be scaled",
-    "cannot scale",
-    "do not increase",
-    "do not raise",
-    "do not scale",
-    "don't increase",
-    "don't scale",
-    "exactly 1",
-    "exactly one",
-    "keep at 1",
-    "keep it at 1",
-    "keep one replica",
-    "keep this at 1",
-    "must be 1",
-    "must remain 1",
-    "must stay 1",
-    "must stay at 1",
-    "needs leader election",
-    "never more than one",
-    "never scale",
-    "only one instance",
-    "single writer",
-    "single-writer",
+    "1 instance|pod|replica only",
+    "1 writer",
+    "2 independent|separate|unrelated",
+    "can|support|supports only _ 1",
+    "exactly|max|maximum 1",
+    "held|keep|kept|limited|limits|pinned|remain|stay|stays _ at|to 1",
+    "keep 1 instance|pod|replica",
+    "must _ 1",
+    "needs|no leader election",
+    "not _ bigger|greater|higher|more than 1",
+    "not be greater|higher|increased|raised|scaled",
+    "not exceed 1",
+    "not have|run|support multi|multiple",
+    "not horizontally scalable",
+    "not increase|overlap|raise|replicate|scalable|scale",
+    "only _ 1 _ allowed|supported",
+    "only _ 1 instance",
+    "only ever|run|support|supports _ 1",
     "singleton",
 ];
 
+/// What gives a reason for one pod, unless it is about [`AVAILABILITY`].
+const REASONS: &[&str] =
+    &["1 _ to avoid|prevent", "2|extra|more|multiple|several _ collides|exits|fails|refused|would"];
+const AVAILABILITY: &[&str] =
+    &["availability", "better", "cost", "costs", "downtime", "ha", "least", "outage", "outages", "survive", "than"];
+
 /// What may follow these words, which then forbid fewer pods, or nothing.
-const OTHERWISE: &[&str] = &[" down", " below", " to 0", " to zero", " or more", " or greater", " or higher"];
+const OTHERWISE: &[&str] = &["below|down", "to 0|zero", "or greater|higher|more"];
+
+/// For how many words `_` stands at most.
+const GAP: usize = 3;
 
 /// Whether a comment says that there may be one pod only: behind an offset of a text, or right above its line.
 pub(crate) fn forbids_more(text: &str, at: u32) -> bool {
@@ -41,10 +44,46 @@ pub(crate) fn forbids_more(text: &str, at: u32) -> bool {
     let behind = behind.get(..behind.floor_char_boundary(REACH)).unwrap_or("");
     let above = before.rsplit('\n').skip(1).map_while(|line| line.trim_start().strip_prefix('#'));
     let own = behind.lines().next().and_then(|line| Some(line.split_once(" #")?.1));
-    own.into_iter().chain(above).map(str::to_lowercase).any(|comment| {
-        let mut rests = FORBIDDING.iter().filter_map(|words| Some(comment.split_once(words)?.1));
-        rests.any(|rest| !rest.starts_with(char::is_alphanumeric) && !OTHERWISE.iter().any(|it| rest.starts_with(it)))
-    })
+    let mut lines: Vec<&str> = own.into_iter().chain(above).collect();
+    lines.reverse();
+    lines.join(" ").to_lowercase().split(['.', ',', ';', ':', '!', '(', ')']).any(forbids)
+}
+
+fn forbids(clause: &str) -> bool {
+    let words = clause.split(|it: char| !it.is_alphanumeric() && !matches!(it, '\'' | '>'));
+    let words: Vec<&str> = words.filter(|word| !word.is_empty()).map(plain).collect();
+    let says = |pattern: &&str| {
+        let mut rests = (0..words.len()).filter_map(|start| after(pattern, words.get(start..)?));
+        rests.any(|rest| OTHERWISE.iter().all(|it| after(it, rest).is_none()))
+    };
+    let has_reason = || REASONS.iter().any(says) && !words.iter().any(|word| AVAILABILITY.contains(word));
+    (FORBIDDING.iter().any(says) || has_reason()) && !says(&"uses|with leader election")
+}
+
+/// One word for those that mean the same here.
+fn plain(word: &str) -> &str {
+    match word.trim_matches('\'') {
+        "one" | "single" => "1",
+        "two" | "second" => "2",
+        ">" | "above" => "than",
+        word if word.ends_with("n't") || matches!(word, "cannot" | "never") => "not",
+        word => word,
+    }
+}
+
+/// The rest of some words that begin as a pattern says.
+fn after<'w>(pattern: &str, words: &'w [&'w str]) -> Option<&'w [&'w str]> {
+    match pattern.split_once(' ').unwrap_or((pattern, "")) {
+        ("", _) => Some(words),
+        ("_", more) => {
+            let gap = words.iter().take(GAP).take_while(|word| !["least", "not", "than"].contains(word)).count();
+            (0..=gap).find_map(|skipped| after(more, words.get(skipped..)?))
+        }
+        (wanted, more) => {
+            let (first, rest) = words.split_first()?;
+            wanted.split('|').any(|it| it == *first).then(|| after(more, rest))?
+        }
+    }
 }
 
 #[cfg(test)]
@@ -56,6 +95,15 @@ mod tests {
         for (text, forbids) in [
             ("replicas: 1 # Singleton\n", true),
             ("spec:\r\n  # DO NOT SCALE: it sends\r\n  # the invoices.\r\n  replicas: 1\r\n", true),
+            ("# It can only work as a\n# single process.\nreplicas: 1\n", true),
+            ("replicas: 1 # has to stay at \"1\"\n", true),
+            ("replicas: 1 # one for now to avoid a race\n", true),
+            ("replicas: 1 # a second pod would send each mail again\n", true),
+            ("replicas: 1 # two would survive a drain\n", false),
+            ("replicas: 1 # take more than one to avoid gaps\n", false),
+            ("replicas: 1 # with leader election only one instance acts\n", false),
+            ("replicas: 1 # must be at least 1\n", false),
+            ("replicas: 1 # must be >= 1\n", false),
             ("replicas: 1 # do not scale down\n", false),
             ("replicas: 1 # must be 1 or more\n", false),
             ("replicas: 1 # must be 12 in December\n", false),
