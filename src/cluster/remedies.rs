@@ -155,7 +155,8 @@ impl Cluster<'_> {
 
     fn has_data(&self, workload: WorkloadRef<'_>) -> bool {
         let mut volumes = self.template_of(workload).into_iter().flat_map(|template| &template.spec.volumes);
-        self.keeps_data(workload) || volumes.any(|it| matches!(it.storage, Storage::Claim | Storage::Other))
+        self.keeps_data(workload)
+            || volumes.any(|it| matches!(it.storage, Storage::Claim | Storage::Disk | Storage::Other))
     }
 
     /// A repair that leaves time after a delay also where a probe has the container stopped, and has a grace period of its

@@ -32,6 +32,8 @@ pub struct ArgoSync {
     pub is_on_server: bool,
     /// The objects for which `ignoreDifferences` names the number.
     pub ignores: Vec<Kept>,
+    /// Whether it names something within a list of a custom resource.
+    pub ignores_in_list: bool,
     /// `RespectIgnoreDifferences=true`
     pub respects: bool,
     /// `Replace=true`

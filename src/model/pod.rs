@@ -198,6 +198,8 @@ pub enum Storage {
     Temporary,
     /// Configuration, secrets and the like, which the cluster keeps.
     Files,
+    /// A disk of a cloud, which is attached to one node.
+    Disk,
     /// A disk or a share by any other means.
     Other,
 }

@@ -23,7 +23,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
             }
             (Some(number), _) => format!("ask for port {number}, the one that {title} has for its pods"),
             (None, Some(protocol)) if service.is_external() => format!(
-                "name a new ClusterIP Service with the port {asked} and `protocol: {protocol}`: {title} would open it to the outside"
+                "name a new ClusterIP Service with the port {asked} and `protocol: {protocol}`, and a `targetPort` where its pods listen: {title} would open it to the outside"
             ),
             (None, Some(protocol)) => format!(
                 "add the port {asked} with `protocol: {protocol}` to {title}, and a `targetPort` where its pods listen"

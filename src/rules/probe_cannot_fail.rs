@@ -24,9 +24,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
                 ),
             };
             let place = probe.action.as_ref().map_or_else(|| probe.block.place(), crate::model::Spanned::place);
-            // Its delay alone keeps requests from a program that still starts.
-            let waits = matches!(of, ProbeOf::Readiness) && probe.initial_delay.known() > Some(&0);
-            let or = if waits { "" } else { ", or remove the probe" };
+            let or = if matches!(of, ProbeOf::Readiness) { "" } else { ", or remove the probe" };
             out.push(
                 Finding::at(place, message)
                     .label(label)

@@ -30,7 +30,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         )
         .label(label)
         .about(workload.subject());
-        let finding = if quorum.arbiter {
+        let mut finding = if quorum.arbiter {
             finding.help(format!("remove the arbiter: without it {} members vote", members - 1))
         } else {
             let advice = format!("set `{field}: {}`", members + 1);
@@ -51,6 +51,10 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
                 finding.help(advice).repair(repair)
             }
         };
+        if let Some(budget) = cluster.budget_too_loose_for(workload, members + 1).filter(|_| !quorum.arbiter) {
+            let step = format!("make `maxUnavailable: 1` the only amount of {}", budget.title());
+            finding.help = finding.help.map(|help| format!("{help}; then {step}, or it lets a majority go"));
+        }
         out.push(match quorum.even {
             _ if quorum.needs_all() => finding.severity(Severity::Error),
             Even::Warning => finding,

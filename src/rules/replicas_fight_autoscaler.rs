@@ -31,6 +31,11 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         .because(autoscaler.object.title(), "it scales the workload")
         .help(match cluster.server_side_applier(workload) {
             None | Some(ServerSideApplier::Flux) if replicas.span.source != workload.object.span.source => ITEM,
+            None | Some(ServerSideApplier::ArgoCd { .. })
+                if cluster.would_freeze_list(workload) && !cluster.is_replaced_by_syncs(workload) =>
+            {
+                SYNC
+            }
             None if cluster.ignores_in_vain(workload) => RESPECT,
             // Any sync would undo `edit-last-applied`.
             None if cluster.has_own_sync(workload) || cluster.is_replaced_by_syncs(workload) => LEAVE,
@@ -57,6 +62,10 @@ const ITEM: &str = "once this builds, remove the whole item, which without `coun
 /// Source: helm `pkg/kube/client.go`, `createPatch`.
 const UPGRADE: &str =
     "remove `replicas` at a quiet time: the upgrade that does so leaves 1 pod until the autoscaler adds more";
+
+/// So does Argo CD.
+const SYNC: &str = "remove `replicas` at a quiet time: the sync that does so may leave 1 pod until the autoscaler adds \
+                    more; `RespectIgnoreDifferences=true` would freeze each list in which the Application ignores a field";
 
 /// So does a server-side apply with what nobody else owns.
 const HAND_OVER: &str = "remove `replicas`, once another field manager owns it: else Flux leaves 1 pod; see \

@@ -29,7 +29,8 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
             continue;
         }
         let surges = cluster.rollouts_of(workload).any(|numbers| numbers.surge > 0);
-        let has_to_move = obstacles.iter().any(|obstacle| matches!(obstacle.need, Need::Claim(_)));
+        let has_to_move =
+            store.is_on_disk() || obstacles.iter().any(|obstacle| matches!(obstacle.need, Need::Claim(_)));
         let stops_first = cluster.rollouts_of(workload).all(|numbers| numbers.unavailable >= numbers.replicas);
         let is_gap = pods == 1 && !has_to_move && !store.is_on_node() && cluster.takes_over(store);
         let harm = if has_to_move && stops_first {

@@ -444,3 +444,14 @@ fn values_say_why_there_is_one_pod() {
         assert_eq!(severities(&chart, "single-replica"), [severity]);
     }
 }
+
+#[test]
+fn help_for_a_budget_is_in_the_keys_of_the_values() {
+    let Some((chart, write)) = begin_chart("") else { return };
+    write("templates/web.yaml", &WEB.replace("replicas: 3", "replicas: {{ .Values.replicaCount }}"));
+    write("templates/budget.yaml", &format!("{BUDGET_OF_WEB}  {{{{- toYaml .Values.budget | nindent 2 }}}}\n"));
+    write("values.yaml", "replicaCount: 1\nbudget:\n  minAvailable: 1\n");
+    advises(&chart, "pdb-blocks-eviction", "or set `replicaCount: 2`");
+    write("values.yaml", "replicaCount: 3\nbudget:\n  minAvailable: 0\n");
+    advises(&chart, "pdb-ineffective", "`maxUnavailable: 1` and `minAvailable: null`");
+}

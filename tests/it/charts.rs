@@ -571,6 +571,19 @@ fn a_hook_that_nobody_can_add_to_a_packed_chart_is_an_info() {
 }
 
 #[test]
+fn the_makers_of_a_packed_chart_may_want_requests_for_unready_pods() {
+    let Some((project, write)) = begin_chart("source") else { return };
+    let service =
+        "spec:\n  publishNotReadyAddresses: {{ .Values.early }}\n  selector: {app: web}\n  ports: [{port: 80}]";
+    write("source/values.yaml", "early: true\n");
+    write("source/templates/web.yaml", &WEB.replace("spec: {selector: {app: web}, ports: [{port: 80}]}", service));
+    pack_source(&project, &write);
+    assert_eq!(severities(&project, "publish-not-ready-addresses"), ["info"]);
+    write("values.yaml", "web:\n  early: true\n");
+    assert_eq!(severities(&project, "publish-not-ready-addresses"), ["warning"]);
+}
+
+#[test]
 fn values_for_a_packed_chart_say_that_its_budget_is_meant_to_block() {
     let Some((project, write)) = begin_chart("source") else { return };
     write("source/values.yaml", "budget: {most: 1}\n");
@@ -651,7 +664,7 @@ fn help_in_a_chart_speaks_of_its_templates_and_values() {
     write("templates/web.yaml", &WEB.replace("image: example/web:1", variable));
     assert_eq!(help("wrong-type"), "put `| quote` behind what prints it");
     write("templates/web.yaml", &format!("{WEB}{literal}"));
-    assert_eq!(help("pdb-blocks-eviction"), "write `maxUnavailable: 1` in place of `minAvailable`, which never blocks");
+    assert_eq!(help("pdb-blocks-eviction"), "write `maxUnavailable: 1` in place of `minAvailable`: that never blocks");
     write("templates/web.yaml", WEB);
     write("templates/proxy-budget.yaml", &format!("{{{{ if .Values.proxy.guard }}}}\n{literal}{{{{ end }}}}\n"));
     write("templates/web-budget.yaml", &format!("{{{{ if .Values.guard }}}}\n{literal}{{{{ end }}}}\n"));

@@ -24,7 +24,7 @@ impl Cluster<'_> {
     /// How a budget comes to let one pod go at a time.
     pub fn one_at_a_time_advice(&self, budget: Of<'_, Budget>) -> String {
         let first = if self.counts_pods(budget) { "" } else { "let it select no pods of a Job or a DaemonSet, then " };
-        format!("{first}write `maxUnavailable: 1`")
+        format!("{first}write `maxUnavailable: 1`{}", self.without_minimum(budget))
     }
 
     /// Why the pods of a budget cannot be counted, when its limit needs their number.

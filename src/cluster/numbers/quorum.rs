@@ -5,10 +5,11 @@ mod members;
 use serde::Deserialize;
 
 use self::members::{Member, has_part};
-use super::arithmetic::quorum_tolerance;
+use super::arithmetic::{Round, quorum_tolerance, resolve};
 use crate::cluster::platform::image::Image;
 use crate::cluster::relations::select::Match;
-use crate::cluster::{Cluster, WorkloadRef};
+use crate::cluster::{Cluster, Limit, Of, WorkloadRef};
+use crate::model::Budget;
 use crate::source::Span;
 
 /// How the flags and variables end that list the members of a group.
@@ -104,10 +105,20 @@ impl Cluster<'_> {
         if votes { 3 } else { 2 }
     }
 
+    /// The budget that would let the majority of a group go once that has so many members.
+    pub fn budget_too_loose_for<'c>(&'c self, workload: WorkloadRef<'c>, members: i64) -> Option<Of<'c, Budget>> {
+        let pods = |amount| resolve(amount, members, Round::Up);
+        self.budgets_of(workload).find(|budget| match budget.limit() {
+            Limit::MinAvailable(amount) => pods(&amount.value).is_some_and(|kept| kept <= members / 2),
+            Limit::MaxUnavailable(amount) => pods(&amount.value) > Some((members - 1) / 2),
+            Limit::Neither | Limit::Unknown => false,
+        })
+    }
+
     /// How a group keeps its majority while nodes are drained.
     pub fn majority_advice(&self, workload: WorkloadRef<'_>) -> String {
         match self.budgets_of(workload).next() {
-            Some(budget) => format!("{}, which is right at every size", self.one_at_a_time_advice(budget)),
+            Some(budget) => format!("{}: that is right at every size", self.one_at_a_time_advice(budget)),
             None => self.guard(workload).0,
         }
     }

@@ -351,7 +351,7 @@ impl Cluster<'_> {
             spec.volumes.iter().find(|volume| match &volume.storage {
                 Storage::HostPath(path) => !workload.is_per_node() && !is_of_system(path) && writes(spec, volume),
                 // That several may mount it does not say that its files are made for several.
-                Storage::Claim | Storage::Other => writes(spec, volume),
+                Storage::Claim | Storage::Disk | Storage::Other => writes(spec, volume),
                 _ => false,
             })
         };

@@ -96,6 +96,11 @@ impl Store<'_> {
         command.iter().filter_map(Field::known).any(|word| word.contains(script))
     }
 
+    /// Whether its data are on a disk that the pod names itself, and that one node has at a time.
+    pub fn is_on_disk(&self) -> bool {
+        matches!(self.data, Data::Shared { volume: Volume { storage: Storage::Disk, .. }, .. })
+    }
+
     /// Whether its data are in a folder of its node, which another node does not have.
     pub fn is_on_node(&self) -> bool {
         matches!(self.data, Data::Shared { volume: Volume { storage: Storage::HostPath(_), .. }, .. })
@@ -303,7 +308,7 @@ impl Cluster<'_> {
                     (false, false) => Data::ByName(volume),
                 }
             }
-            Storage::Claim | Storage::HostPath(_) | Storage::Other => {
+            Storage::Claim | Storage::HostPath(_) | Storage::Disk | Storage::Other => {
                 Data::Shared { volume, part: mount.sub_path.as_deref(), below }
             }
         }

@@ -15,7 +15,7 @@ impl Cluster<'_> {
         let Some(numbers) = numbers else {
             let is_known = self.workloads_of_budget(budget).next().is_some();
             let unless = if is_known { "" } else { ", unless a program makes its pods for work that is to finish" };
-            return format!("write `maxUnavailable: 1`{unless}");
+            return format!("write `maxUnavailable: 1`{}{unless}", self.without_minimum(budget));
         };
         if numbers.matched.iter().all(|matched| matched.workload.kind == WorkloadKind::Pod) {
             return "put the pods into a Deployment with 2 replicas or more, or delete the budget".to_owned();
@@ -34,16 +34,15 @@ impl Cluster<'_> {
         let only = if let [only] = numbers.matched.as_slice() { Some(only) } else { None };
         if let Some(only) = only.filter(|_| self.guards_all_that_vote(budget)) {
             return format!(
-                "give {} a third member, then write `maxUnavailable: 1`: of two, none may go",
-                only.workload.title()
+                "give {} a third member, then write `maxUnavailable: 1`{}: of two, none may go",
+                only.workload.title(),
+                self.without_minimum(budget)
             );
         }
-        // Values of a chart add to its own, and a budget with both is refused.
-        let is_added = self.is_of_chart(budget.object) && matches!(budget.limit(), Limit::MinAvailable(_));
         let amount = format!(
             "`maxUnavailable: {}`{}",
             self.share_to_spare(budget).unwrap_or(Amount::Count(1)),
-            if is_added { NO_MINIMUM } else { "" }
+            self.without_minimum(budget)
         );
         match only.and_then(|only| Some((self.more_pods(budget, only)?, only.workload))) {
             Some((more, workload)) => {
@@ -56,8 +55,17 @@ impl Cluster<'_> {
                 };
                 format!("write {amount}, or {more} for {}{unless}{}", workload.title(), self.room_in_quota(workload))
             }
-            None if numbers.expected == 1 => format!("write {amount}, which never blocks, and lets the only pod go"),
-            None => format!("write {amount}, which never blocks"),
+            None if numbers.expected == 1 => format!("write {amount}: that never blocks, and lets the only pod go"),
+            None => format!("write {amount}: that never blocks"),
+        }
+    }
+
+    /// What follows a `maxUnavailable` that is advised for a budget: one with both amounts is refused.
+    pub(in crate::cluster) fn without_minimum(&self, budget: Of<'_, Budget>) -> &'static str {
+        match budget.limit() {
+            Limit::MinAvailable(_) if self.is_of_chart(budget.object) => NO_MINIMUM,
+            Limit::MinAvailable(_) => " in place of `minAvailable`",
+            _ => "",
         }
     }
 
@@ -252,7 +260,8 @@ impl Cluster<'_> {
         let is_guarded = self.budgets_of(workload).next().is_some();
         let guard = if is_guarded { "" } else { ", and guard them with a PodDisruptionBudget" };
         let room = self.room_in_quota(workload);
-        format!("{}{guard}{room}", at_least(self.replicas_of(workload).floor, self.fewest_to_lose_one(workload)))
+        let first = if self.migrates(workload) { "; first make sure that only one migrates at a time" } else { "" };
+        format!("{}{guard}{room}{first}", at_least(self.replicas_of(workload).floor, self.fewest_to_lose_one(workload)))
     }
 
     /// How the only pod of a workload gets company.

@@ -46,7 +46,9 @@ impl Cluster<'_> {
                 let harms = self.may_run_twice(workload).obstacle().is_some_and(|it| it.harms());
                 harms.then_some("it has one pod so far, and a second one may do harm")
             }
-            _ => (pod.block.span.contains(place) && self.store_in_pod(workload).is_some()).then_some(SAVING),
+            _ if pod.block.span.contains(place) && self.store_in_pod(workload).is_some() => Some(SAVING),
+            Some("livenessProbe") => Some("try the probe first: it has never run, and restarts each pod that fails it"),
+            _ => None,
         }
     }
 

@@ -56,7 +56,8 @@ impl<'w> Carrier<'w> {
         let switch = offer.as_ref().filter(|_| ASK_FOR_BUDGET.contains(&rule.id)).map(|offer| offer.message.clone());
         let may_add = || ASK_FOR_BUDGET.contains(&rule.id) && self.has_template_of_budget();
         let is_choice = self.world.rendering.awaits_values && may_add();
-        let is_out_of_reach = offer.is_none() && self.misses_in_packed(rule.id, span);
+        let is_out_of_reach =
+            offer.is_none() && self.misses_in_packed(rule.id, span) || self.is_choice_of_packed(rule.id, place);
         let stays = offer.as_ref().filter(|_| rule.id == "service-selects-version");
         let stays = stays.map(|offer| format!("include other labels here: {}", offer.message));
         let keys = self.remarks(place).filter(|remark| remark.is_key()).map(|remark| remark.place);
@@ -80,7 +81,7 @@ impl<'w> Carrier<'w> {
             help: switch.map(|adds| format!("the chart has one: {adds}")).or(stays).or(otherwise).or_else(|| {
                 let help = finding.help.clone()?;
                 Some(if is_chart {
-                    self.in_template(help, rule.id, place, offer.as_ref())
+                    self.in_template(help, rule.id, place, &finding.related, offer.as_ref())
                 } else {
                     self.with_base(help, finding.repair.as_ref(), inside, place)
                 })

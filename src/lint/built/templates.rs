@@ -15,11 +15,25 @@ use crate::yaml::{document_at, indentation};
 
 impl Carrier<'_> {
     /// What to do in the template that has printed a place. `offer` is how the chart can add what the rule misses.
-    pub(super) fn in_template(&self, help: String, rule: &str, place: Span, offer: Option<&Label>) -> String {
+    pub(super) fn in_template(
+        &self,
+        help: String,
+        rule: &str,
+        place: Span,
+        related: &[Label],
+        offer: Option<&Label>,
+    ) -> String {
         let origin = self.world.origin(place);
         let is_of_values = self.remarks(place).any(Remark::is_key);
         let template = self.project.file(origin.source).and_then(File::whole_text).unwrap_or("");
         let is_block = || self.written(origin).is_some_and(|it| it.contains("toYaml"));
+        let help = if !is_of_values && !self.is_packed(origin) {
+            help.replacen(NO_MINIMUM, " in place of `minAvailable`", 1)
+        } else if template.contains("minAvailable:") && !template.contains("maxUnavailable") {
+            help.replacen(NO_MINIMUM, " in place of `minAvailable` in the template", 1)
+        } else {
+            help
+        };
         let help = match rule {
             "wrong-type" if is_of_values && is_block() => noted(&help, "in the values"),
             "duplicate-key" if help.starts_with("remove the first") && template.contains("include ") => {
@@ -27,12 +41,7 @@ impl Carrier<'_> {
             }
             // To write the value there would take it from the values.
             "wrong-type" if is_of_values && help.ends_with("\"`") => "put `| quote` behind what prints it".to_owned(),
-            "pdb-blocks-eviction" if !is_of_values && !self.is_packed(origin) => {
-                help.replacen(NO_MINIMUM, " in place of `minAvailable`", 1)
-            }
-            "pdb-blocks-eviction" if template.contains("minAvailable:") && !template.contains("maxUnavailable") => {
-                help.replacen(NO_MINIMUM, " in place of `minAvailable` in the template", 1)
-            }
+            "pdb-blocks-eviction" => related.iter().find_map(|pods| self.by_key(&help, pods.span)).unwrap_or(help),
             "pdb-no-budget" if template.contains("maxUnavailable: {{") => {
                 "set the value that the template prints behind `maxUnavailable` to 1".to_owned()
             }
@@ -157,6 +166,13 @@ impl Carrier<'_> {
     pub(super) fn misses_in_packed(&self, rule: &str, place: Span) -> bool {
         let is_of_container = |field: &&str| OF_CONTAINERS.contains(field);
         MISSED.iter().any(|(id, missed)| *id == rule && missed.iter().any(is_of_container)) && self.is_packed(place)
+    }
+
+    /// Whether the makers of a packed chart want requests for pods that are not Ready, and no values here ask for that.
+    pub(super) fn is_choice_of_packed(&self, rule: &str, built: Span) -> bool {
+        rule == "publish-not-ready-addresses"
+            && self.is_packed(self.world.origin(built))
+            && !self.remarks(built).any(Remark::is_key)
     }
 
     /// Whether an offer is a switch that is off. Beside it the template cannot have the field again.

@@ -46,7 +46,7 @@ pub(in crate::lint) fn problems(tree: &Tree<'_>, read_as: ReadAs) -> Vec<Problem
         }
         if let Some(key) = begins.filter(|_| is_at_margin(text, duplicate)) {
             return (duplicate.key == key)
-                .then(|| if *are_copies { copy(duplicate) } else { missing_separator(duplicate, read_as) });
+                .then(|| if *are_copies { copy(duplicate) } else { missing_separator(text, duplicate, read_as) });
         }
         let values = tree.values_of(duplicate);
         if read_as == ReadAs::Patch {
@@ -364,14 +364,22 @@ fn patched_twice(duplicate: &Duplicate, [first, last]: [Node<'_>; 2], effort: &m
 
 const NOT_PARTED: &str = "another object begins here, and nothing parts it from the one above";
 
-fn missing_separator(duplicate: &Duplicate, read_as: ReadAs) -> Problem {
+fn missing_separator(text: &str, duplicate: &Duplicate, read_as: ReadAs) -> Problem {
     let (taken, related) = match read_as {
         ReadAs::Patch => ("kustomize only takes the first object", "of the two, only this object counts"),
         _ => ("kubectl only takes the last object", "this object is lost"),
     };
+    // So it is where files without a last line break were joined.
+    let mut above = text.get(..duplicate.second.start as usize).unwrap_or("").rsplit('\n').map(str::trim);
+    let last = above.find(|line| !line.is_empty() && !line.starts_with('#'));
+    let step = if last.is_some_and(|line| line.len() - line.trim_end_matches('-').len() == "---".len()) {
+        "move the `---` that ends the value above it to the margin of a line of its own"
+    } else {
+        "write `---` on a line of its own above it"
+    };
     Problem {
         message: NOT_PARTED.to_owned(),
-        help: Some(format!("write `---` on a line of its own above it; as it is, {taken}")),
+        help: Some(format!("{step}; as it is, {taken}")),
         related: Some((duplicate.first, related.to_owned())),
         ..duplicate_key(duplicate)
     }

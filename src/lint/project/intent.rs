@@ -1,5 +1,5 @@
 //! What somebody wants as it is, and says so in a comment: budgets that block, pods that stop before new ones start, the
-//! number of replicas, requests for pods that are not Ready, and ports that lead nowhere.
+//! number of replicas, requests for pods that are not Ready, probes without a second try, and ports that lead nowhere.
 
 use crate::document::Document;
 use crate::finding::{Label, Severity};
@@ -34,6 +34,10 @@ pub(super) fn settle<'f>(diagnostics: &mut [Diagnostic], file: impl Fn(SourceId)
                 let is_advised = |text: &str| text.contains("recommend") && text.contains("recreate");
                 let in_values = || keys.find_map(|key| reason_at(file(key.source)?, *key, &is_advised));
                 file(place.source).and_then(reason).or_else(in_values)
+            }
+            "hair-trigger-probe" => {
+                let says_so = |text: &str| AT_ONCE.iter().any(|words| text.contains(words));
+                keys.chain([&place]).find_map(|at| reason_at(file(at.source)?, *at, &says_so))
             }
             "publish-not-ready-addresses" => {
                 let says_so = |text: &str| {
@@ -154,6 +158,10 @@ const ONE: &[&str] = &[
 
 /// Words of whoever wants requests for pods that are not Ready.
 const UNREADY: &[&str] = &["even ", "before ", "until ", "keep ", "bootstrap", "deadlock"];
+
+/// Words of whoever wants a probe to act on the first failure.
+const AT_ONCE: &[&str] =
+    &["as soon as", "at once", "deliberate", "fail fast", "immediate", "intentional", "on purpose"];
 
 /// Words of whoever knows that nothing answers at a port.
 const CLOSED: &[&str] = &["is not open", "is closed", "closed port", "no such port", "port does not exist"];

@@ -78,6 +78,7 @@ pub(super) fn argo(object: &Fields<'_, '_>) -> Delivery {
             // `Replace=true` wins over it.
             is_on_server: asks("ServerSideApply=true") && !asks("Replace=true"),
             ignores,
+            ignores_in_list: spec.each("ignoreDifferences", &CUSTOM).iter().any(is_in_custom_list),
             respects,
             replaces: asks("Replace=true"),
         }),
@@ -113,4 +114,16 @@ fn ignored_replicas(spec: &Fields<'_, '_>) -> Vec<Kept> {
         name: text(ignored, "name"),
     });
     kept.collect()
+}
+
+/// Whether an entry of `ignoreDifferences` has a path into a list of a kind that Kubernetes itself does not have.
+fn is_in_custom_list(ignored: &Fields<'_, '_>) -> bool {
+    let has_index = |path: &String| path.split('/').any(|part| part.parse::<u32>().is_ok());
+    let has_items = |path: &String| path.split('[').skip(1).any(|rest| !rest.starts_with('"'));
+    ignored
+        .text("group")
+        .known()
+        .is_some_and(|group| group == "*" || group == "gateway.networking.k8s.io" || crate::model::is_custom(group))
+        && (ignored.known_texts("jsonPointers").iter().any(has_index)
+            || ignored.known_texts("jqPathExpressions").iter().any(has_items))
 }

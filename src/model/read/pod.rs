@@ -445,6 +445,8 @@ fn volume(volume: &Fields<'_, '_>) -> Volume {
         Storage::Temporary
     } else if has(&["configMap", "secret", "projected", "downwardAPI", "image", "gitRepo"]) {
         Storage::Files
+    } else if has(&["awsElasticBlockStore", "azureDisk", "cinder", "gcePersistentDisk", "vsphereVolume"]) {
+        Storage::Disk
     } else {
         Storage::Other
     };
