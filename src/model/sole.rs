@@ -23,14 +23,28 @@ const FORBIDDING: &[&str] = &[
     "singleton",
 ];
 
-/// What gives a reason for one pod, unless it is about [`AVAILABILITY`].
+/// What gives a reason for one pod, unless the comment has a word that is [`INVITING`] more.
 const REASONS: &[&str] =
     &["1 _ to avoid|prevent", "2|extra|more|multiple|several _ collides|exits|fails|refused|would"];
-const AVAILABILITY: &[&str] =
-    &["availability", "better", "cost", "costs", "downtime", "ha", "least", "outage", "outages", "survive", "than"];
+const INVITING: &[&str] = &[
+    "availability",
+    "better",
+    "cost",
+    "costs",
+    "downtime",
+    "ha",
+    "if",
+    "least",
+    "outage",
+    "outages",
+    "resources",
+    "safer",
+    "survive",
+    "than",
+];
 
 /// What may follow these words, which then forbid fewer pods, or nothing.
-const OTHERWISE: &[&str] = &["below|down", "to 0|zero", "or greater|higher|more"];
+const OTHERWISE: &[&str] = &["below|down|needed|required", "to 0|zero", "or greater|higher|more"];
 
 /// For how many words `_` stands at most.
 const GAP: usize = 3;
@@ -46,18 +60,21 @@ pub(crate) fn forbids_more(text: &str, at: u32) -> bool {
     let own = behind.lines().next().and_then(|line| Some(line.split_once(" #")?.1));
     let mut lines: Vec<&str> = own.into_iter().chain(above).collect();
     lines.reverse();
-    lines.join(" ").to_lowercase().split(['.', ',', ';', ':', '!', '(', ')']).any(forbids)
+    let comment = lines.join(" ").to_lowercase();
+    let may_invite = words(&comment).any(|word| INVITING.contains(&word));
+    comment.split(['.', ',', ';', ':', '!', '(', ')']).any(|clause| {
+        let words: Vec<&str> = words(clause).collect();
+        let says = |pattern: &&str| {
+            let mut rests = (0..words.len()).filter_map(|start| after(pattern, words.get(start..)?));
+            rests.any(|rest| OTHERWISE.iter().all(|it| after(it, rest).is_none()))
+        };
+        let elects = || says(&"uses|with leader election") && !says(&"unless|until");
+        (FORBIDDING.iter().any(says) || !may_invite && REASONS.iter().any(says)) && !elects()
+    })
 }
 
-fn forbids(clause: &str) -> bool {
-    let words = clause.split(|it: char| !it.is_alphanumeric() && !matches!(it, '\'' | '>'));
-    let words: Vec<&str> = words.filter(|word| !word.is_empty()).map(plain).collect();
-    let says = |pattern: &&str| {
-        let mut rests = (0..words.len()).filter_map(|start| after(pattern, words.get(start..)?));
-        rests.any(|rest| OTHERWISE.iter().all(|it| after(it, rest).is_none()))
-    };
-    let has_reason = || REASONS.iter().any(says) && !words.iter().any(|word| AVAILABILITY.contains(word));
-    (FORBIDDING.iter().any(says) || has_reason()) && !says(&"uses|with leader election")
+fn words(text: &str) -> impl Iterator<Item = &str> {
+    text.split(|it: char| !it.is_alphanumeric() && !matches!(it, '\'' | '>')).filter(|it| !it.is_empty()).map(plain)
 }
 
 /// One word for those that mean the same here.
@@ -102,6 +119,9 @@ mod tests {
             ("replicas: 1 # two would survive a drain\n", false),
             ("replicas: 1 # take more than one to avoid gaps\n", false),
             ("replicas: 1 # with leader election only one instance acts\n", false),
+            ("replicas: 1 # must be 1 unless it runs with leader election\n", true),
+            ("replicas: 1 # for HA, two would do\n", false),
+            ("replicas: 1 # no leader election needed\n", false),
             ("replicas: 1 # must be at least 1\n", false),
             ("replicas: 1 # must be >= 1\n", false),
             ("replicas: 1 # do not scale down\n", false),

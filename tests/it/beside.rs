@@ -491,6 +491,9 @@ fn a_hook_finds_no_shell_in_an_image_that_is_built_without_one() {
         (own, "scratch", "livenessProbe: {exec: {command: [sh, -c, /tide check]}}"),
         ("example/pond:1.2.3", "scratch", ""),
         ("tide:1.2.3", "scratch", ""),
+        ("example/tide:1.2.3-alpine", "scratch", ""),
+        ("harbour.azurecr.io/pond:1.27", "scratch", ""),
+        (own, "gcr.io/distroless/base:${TAG}", ""),
         ("example/tide:1.2.3", "scratch\nCOPY --from=example/tide /etc/tide /etc/tide", ""),
     ] {
         assert!(found(image, stage, more).is_null(), "{image} {stage} {more}");

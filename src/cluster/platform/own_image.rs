@@ -76,8 +76,25 @@ impl Cluster<'_> {
         (!is_upon_own && recipe.takes_files && stops_by_term).then_some((path, recipe))
     }
 
+    /// The Dockerfile that tells what the image of a container is built upon. Variants start the same, upon other bases.
+    pub(super) fn recipe_with_base(&self, container: ContainerRef<'_>) -> Option<(String, Dockerfile)> {
+        const VARIANTS: &[&str] =
+            &["alpine", "busybox", "debian", "debug", "dev", "full", "shell", "slim", "ubi", "ubuntu"];
+        let (path, recipe) = self.own_recipe(container).or_else(|| self.recipe_by_program(container))?;
+        let image = Image::parse(container.container.image_or_pattern()?);
+        let is_variant =
+            image.tag.unwrap_or("").split(|it: char| !it.is_ascii_alphabetic()).any(|it| VARIANTS.contains(&it));
+        // A last stage that starts nothing is there to hand files out.
+        let is_namesake = recipe.program()? == image.name
+            || path.contains(image.name)
+            || image.name.contains(&self.repository(container)?.name().to_ascii_lowercase());
+        // A release in a private registry may be a copy of what others have published.
+        let is_own = is_namesake || !image.tag.is_some_and(|tag| tag.contains('.'));
+        (is_own && !is_variant && !recipe.base.contains('$')).then_some((path, recipe))
+    }
+
     /// The only Dockerfile of a small repository that builds and starts a program with the name of a container's image.
-    pub(super) fn recipe_by_program(&self, container: ContainerRef<'_>) -> Option<(String, Dockerfile)> {
+    fn recipe_by_program(&self, container: ContainerRef<'_>) -> Option<(String, Dockerfile)> {
         /// Each is read for each container.
         const MOST: usize = 8;
         let image = Image::parse(container.container.image_or_pattern()?);

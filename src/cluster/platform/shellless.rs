@@ -108,10 +108,7 @@ impl Cluster<'_> {
 
     /// The Dockerfile of a container's image and its base, where that has no shell and nothing says that one is added.
     pub fn bare_base(&self, container: ContainerRef<'_>) -> Option<(String, String)> {
-        let (path, recipe) = self
-            .own_recipe(container)
-            .or_else(|| self.recipe_by_program(container))
-            .filter(|_| !lives_by_one(container.container))?;
+        let (path, recipe) = self.recipe_with_base(container).filter(|_| !lives_by_one(container.container))?;
         (!recipe.may_add(PROGRAMS) && lacks(&Image::parse(&recipe.base), "sh")).then_some((path, recipe.base))
     }
 

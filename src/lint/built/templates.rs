@@ -41,6 +41,10 @@ impl Carrier<'_> {
             }
             // To write the value there would take it from the values.
             "wrong-type" if is_of_values && help.ends_with("\"`") => "put `| quote` behind what prints it".to_owned(),
+            // The budget would grow with the pods.
+            "pdb-blocks-eviction" if related.iter().any(|pods| self.have_one_key(place, pods.span)) => {
+                help.split(", or set ").next().unwrap_or(&help).to_owned()
+            }
             "pdb-blocks-eviction" => related.iter().find_map(|pods| self.by_key(&help, pods.span)).unwrap_or(help),
             "pdb-no-budget" if template.contains("maxUnavailable: {{") => {
                 "set the value that the template prints behind `maxUnavailable` to 1".to_owned()
@@ -98,6 +102,11 @@ impl Carrier<'_> {
             |file: &&File| file.source.location().strip_prefix(chart).is_some_and(|it| !it.starts_with("charts/"));
         let mut files = self.world.rendering.templates.iter().filter_map(|id| self.project.file(*id)).filter(is_own);
         files.find_map(|file| Some((file.source.path.as_str(), file.whole_text()?.lines().position(follows)? + 1)))
+    }
+
+    /// Whether the same key of the values decides about two places.
+    fn have_one_key(&self, one: Span, other: Span) -> bool {
+        self.remarks(one).any(|key| key.is_key() && self.remarks(other).any(|it| it.place == key.place))
     }
 
     /// Help that sets the field at a place, with the key that the values have for it: `replicaCount: 2`.

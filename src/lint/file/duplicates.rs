@@ -371,7 +371,7 @@ fn missing_separator(text: &str, duplicate: &Duplicate, read_as: ReadAs) -> Prob
     };
     // So it is where files without a last line break were joined.
     let mut above = text.get(..duplicate.second.start as usize).unwrap_or("").rsplit('\n').map(str::trim);
-    let last = above.find(|line| !line.is_empty() && !line.starts_with('#'));
+    let last = above.find(|line| !line.is_empty() && !line.starts_with('#')).filter(|it| !it.contains(" #"));
     let step = if last.is_some_and(|line| line.len() - line.trim_end_matches('-').len() == "---".len()) {
         "move the `---` that ends the value above it to the margin of a line of its own"
     } else {

@@ -25,7 +25,7 @@ pub(super) fn settle<'f>(diagnostics: &mut [Diagnostic], file: impl Fn(SourceId)
                     .or_else(in_values)
             }
             "backend-port-unresolved" | "service-target-port-unresolved" => {
-                let says_so = |text: &str| CLOSED.iter().any(|words| text.contains(words));
+                let says_so = |text: &str| has_any(text, CLOSED);
                 file(place.source).and_then(|file| reason_at(file, place, &says_so))
             }
             "recreate-downtime" | "rollout-drops-all-pods" => {
@@ -36,21 +36,20 @@ pub(super) fn settle<'f>(diagnostics: &mut [Diagnostic], file: impl Fn(SourceId)
                 file(place.source).and_then(reason).or_else(in_values)
             }
             "hair-trigger-probe" => {
-                let says_so = |text: &str| AT_ONCE.iter().any(|words| text.contains(words));
+                let says_so = |text: &str| has_any(text, AT_ONCE) && !has_any(text, &["avoid", "n't", "never", "not "]);
                 keys.chain([&place]).find_map(|at| reason_at(file(at.source)?, *at, &says_so))
             }
             "publish-not-ready-addresses" => {
                 let says_so = |text: &str| {
                     text.replace("already", "").contains("ready")
-                        && UNREADY.iter().any(|word| text.contains(word))
+                        && has_any(text, UNREADY)
                         && !text.contains(" out of ")
                 };
                 file(place.source).and_then(|file| reason_at(file, place, &says_so))
             }
             "single-replica" => {
                 let says_so = |text: &str| {
-                    let has = |some: &[&str]| some.iter().any(|words| text.contains(words));
-                    has(ONE) && !has(&["at least", "more than", "in production", "for production"])
+                    has_any(text, ONE) && !has_any(text, &["at least", "more than", "in production", "for production"])
                 };
                 let in_values = || keys.find_map(|key| reason_at(file(key.source)?, *key, &says_so));
                 file(place.source).and_then(|file| reason_for(file, place, 1, ONE)).or_else(in_values)
@@ -85,6 +84,10 @@ pub(super) fn settle<'f>(diagnostics: &mut [Diagnostic], file: impl Fn(SourceId)
     }
 }
 
+fn has_any(text: &str, some: &[&str]) -> bool {
+    some.iter().any(|words| text.contains(words))
+}
+
 /// Rules whose fixes undo what somebody has set: whatever a comment says there, it may be the reason.
 const SWITCHES: &[&str] = &[
     "autoscaler-floor",
@@ -103,8 +106,7 @@ const SWITCHES: &[&str] = &[
 fn accepts_gap(text: &str) -> bool {
     const TEACHING: &[&str] = &["can be either", "how many", "maximum number", "possible values", "valid values"];
     const HOPING: &[&str] = &["no downtime", "without downtime", "zero downtime", "zero-downtime"];
-    let has = |words: &[&str]| words.iter().any(|words| text.contains(words));
-    has(&["because", "not ", "n't", "no zero", "trade"]) || !has(TEACHING) && !has(HOPING)
+    has_any(text, &["because", "not ", "n't", "no zero", "trade"]) || !has_any(text, TEACHING) && !has_any(text, HOPING)
 }
 
 /// Other rules whose fixes change what a comment often gives a reason for.
@@ -196,7 +198,7 @@ const NONE: &[&str] = &[
 fn reason_for(file: &File, place: Span, number: i64, words: &[&str]) -> Option<Span> {
     let document = Document::around(file.source(), place)?;
     let replicas = document.tree_at(place.counted_from(document.base))?.root().get("spec")?.value.get("replicas")?;
-    let says_so = |text: &str| words.iter().any(|words| text.contains(words));
+    let says_so = |text: &str| has_any(text, words);
     let is_so = replicas.value.value() == Value::Int(number);
     is_so.then(|| reason_at(file, replicas.key_span.counted_to(document.base), &says_so))?
 }
