@@ -38,6 +38,8 @@ pub(super) struct Owner {
     pub(super) with_quota: Quotas,
     /// Whether Flux applies the project's manifests.
     pub(super) is_for_flux: bool,
+    /// Whether it is only known to apply other folders: an order in the cluster may name this one.
+    pub(super) is_beside_flux: bool,
     /// Whether it fills in variables in some of them.
     pub(super) has_flux_variables: bool,
     /// How Argo CD is told to apply the folders of the project.
@@ -100,7 +102,7 @@ impl Cluster<'_> {
 
     /// Says that somebody else applies this part of the project.
     pub(crate) fn leave_out_flux(&mut self) {
-        self.owner.is_for_flux = false;
+        self.owner.is_beside_flux = std::mem::take(&mut self.owner.is_for_flux);
     }
 
     /// Takes over what is known about the owner, where these objects are a part of a project.

@@ -18,7 +18,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         // Then an apply can only add pods for a while.
         let takes_none = bounds.1.is_some_and(|most| most <= replicas.value);
         // Without the step before it, an apply that misses the line would leave one pod: there is no fix.
-        let finding = Finding::at(
+        let mut finding = Finding::at(
             replicas.place(),
             format!(
                 "each apply sets {} back to `replicas: {}`, whatever {} has chosen",
@@ -47,6 +47,11 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
             Some(ServerSideApplier::ArgoCd { .. }) => LEAVE,
         })
         .about(workload.subject());
+        if let Some(help) =
+            finding.help.as_mut().filter(|it| it.starts_with("remove") && cluster.may_be_rescaled(workload))
+        {
+            help.push_str("; an overlay that cannot be built may set it, too");
+        }
         out.push(if takes_none { finding.severity(Severity::Info) } else { finding });
     }
 }

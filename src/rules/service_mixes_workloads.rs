@@ -48,7 +48,8 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
                 finding.help(format!("{add}, which only the right pods have")).repair(repair)
             }
             None if stranger.workload.is_job() => finding.help(format!(
-                "give the pods of {other} {OWN_VALUE} in a label that the Service selects, such as {}; a NetworkPolicy may have to admit it{}",
+                "give the pods of {other}{} {OWN_VALUE} in a label that the Service selects, such as {}; a NetworkPolicy may have to admit it{}",
+                if cluster.workloads_of_service(service).filter(WorkloadRef::is_job).nth(1).is_some() { ", and of the other jobs behind the Service," } else { "" },
                 own_label(selector, stranger.workload.object.name()),
                 if cluster.is_unchangeable(stranger.workload.subject()) { ", and a Job that exists cannot be changed" } else { "" }
             )),

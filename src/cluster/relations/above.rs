@@ -48,7 +48,7 @@ impl Cluster<'_> {
     }
 
     /// Whether something that cannot be built changes how many pods a workload has.
-    pub(in crate::cluster) fn may_be_rescaled(&self, workload: WorkloadRef<'_>) -> bool {
+    pub(crate) fn may_be_rescaled(&self, workload: WorkloadRef<'_>) -> bool {
         let rescaled = &self.above.rescaled;
         !rescaled.is_empty()
             && (rescaled.contains(&workload.id)

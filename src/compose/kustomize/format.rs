@@ -295,6 +295,9 @@ fn wrong_type(node: &Node<'_>, wanted: &str, input: Input<'_>) -> Problem {
         (Value::Text(text), "a whole number") if text.parse::<i64>().is_ok() => {
             help(problem, format!("write `{text}`, without quotes"))
         }
+        (Value::Map(_), "a string") => {
+            help(problem, "put it in quotes if it is one text; else move it to where it belongs")
+        }
         _ => problem,
     }
 }
