@@ -12,10 +12,10 @@ const ELECTION: &[&str] = &["leaderelect", "enableleaderelection", "leaderelecti
 /// The same for not doing so.
 const NO_ELECTION: &str = "disableleaderelection";
 
-/// Where servers listen that keep data or messages: ZooKeeper, SQL Server, MQTT, MySQL, NATS, PostgreSQL, AMQP, CouchDB,
-/// Redis, Vault, Solr, Cassandra, Kafka, Memcached, MongoDB and ActiveMQ.
+/// Where servers listen that keep data or messages: SQL Server, MQTT, ZooKeeper, MySQL, NATS, PostgreSQL, AMQP, CouchDB,
+/// Redis, Bolt, Vault, Solr, Cassandra, Kafka, Memcached, MongoDB and ActiveMQ.
 const OF_STORES: &[i64] =
-    &[2181, 1433, 1883, 3306, 4222, 5432, 5672, 5984, 6379, 8200, 8983, 9042, 9092, 11211, 27017, 61616];
+    &[1433, 1883, 2181, 3306, 4222, 5432, 5672, 5984, 6379, 7687, 8200, 8983, 9042, 9092, 11211, 27017, 61616];
 
 /// What is said of such a port.
 const LISTENS_AS_STORE: &str = "a server that listens here mostly has data of its own";

@@ -131,7 +131,8 @@ impl Cluster<'_> {
         let may_hand_over = |other: ContainerRef<'_>| other.index != container.index && !is_sidecar(other.container);
         self.replicas_of(workload).lowest > Some(1)
             && self.containers(workload).any(may_hand_over)
-            && self.store_of(workload).is_some_and(|store| store.container.index == container.index)
+            // A script may start it.
+            && self.store_of(workload).map_or_else(|| system_by_image(container).is_some(), |it| it.container.index == container.index)
     }
 
     /// Whether the pods of a workload have data, as far as the manifests tell.

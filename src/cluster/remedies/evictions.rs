@@ -98,7 +98,10 @@ impl Cluster<'_> {
     /// Whether all that a budget guards is one pod with data: all that needs them is out while it moves.
     pub fn guards_only_copy(&self, budget: Of<'_, Budget>) -> bool {
         self.only_pod_of(budget).is_some_and(|it| {
-            self.keeps_data(it) || self.held_claims(it).next().is_some() || self.sign_of_state(it).is_some()
+            self.keeps_data(it)
+                || self.held_claims(it).next().is_some()
+                || self.unknown_claim(it).is_some()
+                || self.sign_of_state(it).is_some()
         })
     }
 

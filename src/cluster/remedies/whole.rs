@@ -103,13 +103,19 @@ impl Cluster<'_> {
         let gap = gap || self.several_down(after).is_some() && self.several_down(workload).is_none();
         // An update that keeps a pod waits for another one to be there, and to be Ready.
         let keeps_one = self.drops_all(workload, pods) && !self.drops_all(after, pods_after);
+        let needs_a_node = || {
+            self.keeps_apart(workload).is_some()
+                && self.rollout_at(after, pods_after).is_some_and(|it| it.unavailable == 0)
+        };
         let has_no_room = || {
             self.may_run_twice(workload).obstacle().is_some()
                 || self.is_under_quota(workload)
                 || self.may_fill_its_node(workload)
                 || self.unknown_claim(workload).is_some()
                 || self.counts_on_domains(workload)
-                || self.places_for(workload).is_some_and(|places| places < self.at_once(after, pods_after))
+                || self
+                    .places_for(workload)
+                    .map_or_else(needs_a_node, |places| places < self.at_once(after, pods_after))
         };
         let is_tight =
             || self.may_fill_its_node(workload) || self.is_under_quota(workload) || self.counts_on_domains(workload);
@@ -133,33 +139,26 @@ impl Cluster<'_> {
             };
             self.store_in_pod(workload).is_some()
                 || self.keeps_data_in_memory(workload)
-                || match self.store_of(workload) {
-                    Some(store) => {
-                        self.may_miss_its_volume(store)
-                            || self.rollouts_of(workload).any(|it| it.surge > 0) && is_on_folder()
-                    }
-                    None => self.has_no_lasting_files(workload) && self.sign_of_state(workload).is_some(),
-                }
+                || workload.is_long_running() && self.may_lose_files(workload)
+                || self.store_of(workload).is_some_and(|store| {
+                    self.may_miss_its_volume(store)
+                        || self.rollouts_of(workload).any(|it| it.surge > 0) && is_on_folder()
+                })
         })
     }
 
-    /// Whether a repair replaces the only pod of a workload, and with it what may be its data.
-    pub(crate) fn may_wipe_files(&self, repair: &Repair) -> bool {
-        repair.changes.iter().filter_map(|change| self.updated_by(change)).any(|workload| {
-            self.has_data_in_empty_dir(workload)
-                || self.fixed_replicas(workload) == Some(1)
-                    && !self.has_data(workload)
-                    && self.sign_of_state(workload).is_some()
-        })
+    /// Whether the pods of a workload may have data that nobody else has, and no place for them that outlives them.
+    fn may_lose_files(&self, workload: WorkloadRef<'_>) -> bool {
+        let has_state = || self.sign_of_state(workload).is_some();
+        // Overlays that cannot be built may leave the number as it is written.
+        let is_alone =
+            self.replicas_of(workload).lowest.or(workload.replicas.or(1)) == Some(1) && !workload.is_per_node();
+        // The members of a StatefulSet get theirs back from one another.
+        self.has_data_in_empty_dir(workload) && (is_alone || !workload.is_stateful() && has_state())
+            || is_alone && self.autoscalers_of(workload).next().is_none() && !self.has_data(workload) && has_state()
     }
 
-    /// Whether the only pod of a workload is made for data, and has no place for them that outlives it.
-    fn has_no_lasting_files(&self, workload: WorkloadRef<'_>) -> bool {
-        self.has_data_in_empty_dir(workload)
-            || workload.is_stateful() && self.fixed_replicas(workload) == Some(1) && !self.has_data(workload)
-    }
-
-    /// Whether the only pod of a workload has an `emptyDir` that looks like its data.
+    /// Whether the pods of a workload have an `emptyDir` that looks like their data.
     fn has_data_in_empty_dir(&self, workload: WorkloadRef<'_>) -> bool {
         let Some(PodTemplate { spec, .. }) = self.template_of(workload) else { return false };
         let is_temporary = |mount: &Mount| {
@@ -172,7 +171,6 @@ impl Cluster<'_> {
         };
         let mut mounts = spec.containers.iter().flat_map(|it| &it.mounts);
         mounts.any(|it| !it.read_only && is_temporary(it) && is_for_data(it))
-            && self.replicas_of(workload).lowest == Some(1)
     }
 
     /// The workload whose pods a change replaces.

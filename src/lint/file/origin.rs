@@ -47,7 +47,9 @@ pub(super) fn forbids_changes(text: &str) -> bool {
     let ending = writer.rsplit_once('.').map_or("", |(_, ending)| ending);
     is_itself && ["js", "mjs", "ps1", "py", "rb", "sh", "ts"].contains(&ending)
         || said.contains("generated")
-            && ["do not edit", "do not modify", "do not update"].iter().any(|words| said.contains(words))
+            && ["be overwritten", "do not edit", "do not modify", "do not update"]
+                .iter()
+                .any(|words| said.contains(words))
 }
 
 /// Whether a file has definitions that controller-gen wrote: what stands beside them was put there by a build, mostly that of

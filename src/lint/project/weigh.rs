@@ -27,11 +27,6 @@ pub(in crate::lint) fn weigh(cluster: &Cluster, rule: &Rule, finding: &mut Findi
     if rule.group != Group::Input && finding.repair.take_if(|repair| cluster.starts_costly_update(repair)).is_some() {
         finding.by_hand = Some("it replaces the pod, and that may cost data");
     }
-    if rule.group != Group::Input
-        && let Some(repair) = finding.repair.take_if(|repair| cluster.may_wipe_files(repair))
-    {
-        finding.repair = Some(repair.risky_if(true));
-    }
     // A test may compare its files with what a program makes, and what was put aside is a record of how it was.
     if cluster.purpose_of_file(finding.span) >= Purpose::Aside && !is_about_us(rule) {
         finding.repair = None;

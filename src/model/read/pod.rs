@@ -434,6 +434,10 @@ fn claim(volume: &Fields<'_, '_>) -> Option<Claim> {
 
 fn volume(volume: &Fields<'_, '_>) -> Volume {
     let has = |names: &[&str]| names.iter().any(|name| volume.get(name).is_some());
+    let brings_secrets = || {
+        let driver = volume.get("csi").and_then(|csi| csi.node.get("driver")).map(|entry| entry.value.value());
+        matches!(driver, Some(Value::Str(name)) if ["cert-manager", "secret", "spiffe"].iter().any(|it| name.contains(it)))
+    };
     let storage = if has_no_source(volume) {
         Storage::Temporary
     } else if has(&["persistentVolumeClaim"]) {
@@ -443,7 +447,7 @@ fn volume(volume: &Fields<'_, '_>) -> Volume {
         Storage::HostPath(if let Some(Value::Str(path)) = path { path.to_owned() } else { String::new() })
     } else if has(&["emptyDir", "ephemeral"]) {
         Storage::Temporary
-    } else if has(&["configMap", "secret", "projected", "downwardAPI", "image", "gitRepo"]) {
+    } else if has(&["configMap", "secret", "projected", "downwardAPI", "image", "gitRepo"]) || brings_secrets() {
         Storage::Files
     } else if has(&["awsElasticBlockStore", "azureDisk", "cinder", "gcePersistentDisk", "vsphereVolume"]) {
         Storage::Disk
