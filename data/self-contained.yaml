@@ -53,6 +53,7 @@
 - {name: pocketbase, source: "https://github.com/pocketbase/pocketbase/issues/5038"}
 - {name: portainer-ce, source: "https://docs.portainer.io/start/architecture"}
 - {name: pushgateway, source: "https://github.com/prometheus/pushgateway"}
+- {name: pyroscope, source: "https://grafana.com/docs/pyroscope/latest/configure-server/storage/configure-disk-storage/"}
 - {name: registry, source: "https://distribution.github.io/distribution/about/deploying/#load-balancing-considerations"}
 - {name: selenium/hub, source: "https://www.selenium.dev/documentation/grid/components/"}
 - {name: sonarqube, source: "https://github.com/SonarSource/helm-chart-sonarqube/issues/201"}

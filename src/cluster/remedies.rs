@@ -1,6 +1,7 @@
 //! What to change: the repairs that several rules want, in terms of the fields of a manifest.
 
 mod budgets;
+mod costly;
 mod delays;
 pub(super) mod evictions;
 mod exec;
@@ -37,23 +38,22 @@ impl Cluster<'_> {
         if self.has_hook(container) || self.may_be_deposed(container) || self.suffers_from_delay(container.workload) {
             return None;
         }
+        // A member hands over what it leads at SIGTERM, and may lose its name in DNS when it is deleted.
+        let may_lead = container.workload.is_stateful() && self.store_of(container.workload).is_some();
         let repair = Repair::safe(format!("add a preStop delay of {delay} s"))
-            .risky_if(self.minds_a_slow_stop(container.workload));
+            .risky_if(may_lead || self.minds_a_slow_stop(container.workload));
         self.with_enough_grace(self.let_wait(repair, container, delay)?, container, delay)
     }
 
     /// Whether it costs something that an old pod stays longer: all have to be gone before an update goes on, or the new one
     /// has its files meanwhile, or does its work.
     pub fn minds_a_slow_stop(&self, workload: WorkloadRef<'_>) -> bool {
-        self.strategy_of(workload) == StrategyKind::Recreate
-            || self.overlaps_on_files(workload)
-            || self.overlaps_at_work(workload)
+        self.suffers_from_delay(workload) || self.overlaps_at_work(workload)
     }
 
-    /// Whether that is known to do harm: the gap of each update gets longer, or two programs have one state for longer.
+    /// Whether that may be an outage: the gap of each update gets longer, or the new pod finds its files locked.
     fn suffers_from_delay(&self, workload: WorkloadRef<'_>) -> bool {
-        self.strategy_of(workload) == StrategyKind::Recreate
-            || self.overlaps_on_files(workload) && self.sign_of_state(workload).is_some()
+        self.strategy_of(workload) == StrategyKind::Recreate || self.overlaps_on_files(workload)
     }
 
     /// A first delay, at least as long as another delay.

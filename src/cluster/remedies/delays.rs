@@ -198,6 +198,9 @@ impl Cluster<'_> {
         if let Some((program, left)) = self.cut_short_on_spot(container, delay) {
             advice = format!("if {program} can stop in the {left} s that a spot node leaves it then, {advice}");
         }
+        if self.overlaps_on_files(container.workload) && !self.is_never_two(container.workload) {
+            advice.push_str(", if the next pod can use its volume meanwhile");
+        }
         if is_later {
             let until = "take an image that has `sleep`, or let the program itself wait";
             return format!("from Kubernetes 1.30 on, {advice}; until then {until} {delay} s before it stops");

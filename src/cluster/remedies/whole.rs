@@ -7,14 +7,10 @@ use crate::cluster::relations::loose::OF_RELEASE;
 use crate::cluster::{Cluster, Need, Of, StrategyKind, Twice, WorkloadRef};
 use crate::finding::{Severity, Subject};
 use crate::model::{
-    Amount, Autoscaler, Field, Mount, PodTemplate, Problem, ProblemKind, REQUIRED, Rolling, Spanned, Storage, Strategy,
-    Workload, WorkloadKind,
+    Amount, Autoscaler, Field, Problem, ProblemKind, REQUIRED, Rolling, Spanned, Strategy, Workload, WorkloadKind,
 };
 use crate::repair::{Applicability, Change, Repair, Target, Value};
 use crate::source::Span;
-
-/// Words in the names and paths of volumes with files that somebody would miss.
-const OF_DATA: &[&str] = &["data", "db", "storage", "uploads"];
 
 impl Cluster<'_> {
     /// How bad it is that an update stops all pods of a workload before a new one is ready, however its manifest brings
@@ -131,50 +127,8 @@ impl Cluster<'_> {
         !self.lacks().is_empty() && self.updated_by(change).is_some_and(|it| !self.lacks_of(it).is_empty())
     }
 
-    /// Whether a repair starts an update that deletes data with the old pod, or puts a second server on them.
-    pub(crate) fn starts_costly_update(&self, repair: &Repair) -> bool {
-        repair.changes.iter().filter_map(|change| self.updated_by(change)).any(|workload| {
-            let is_on_folder = || {
-                self.obstacles(workload).iter().any(|it| matches!(it.need, Need::Folder(store) if !store.expendable))
-            };
-            self.store_in_pod(workload).is_some()
-                || self.keeps_data_in_memory(workload)
-                || workload.is_long_running() && self.may_lose_files(workload)
-                || self.store_of(workload).is_some_and(|store| {
-                    self.may_miss_its_volume(store)
-                        || self.rollouts_of(workload).any(|it| it.surge > 0) && is_on_folder()
-                })
-        })
-    }
-
-    /// Whether the pods of a workload may have data that nobody else has, and no place for them that outlives them.
-    fn may_lose_files(&self, workload: WorkloadRef<'_>) -> bool {
-        let has_state = || self.sign_of_state(workload).is_some();
-        // Overlays that cannot be built may leave the number as it is written.
-        let is_alone =
-            self.replicas_of(workload).lowest.or(workload.replicas.or(1)) == Some(1) && !workload.is_per_node();
-        // The members of a StatefulSet get theirs back from one another.
-        self.has_data_in_empty_dir(workload) && (is_alone || !workload.is_stateful() && has_state())
-            || is_alone && self.autoscalers_of(workload).next().is_none() && !self.has_data(workload) && has_state()
-    }
-
-    /// Whether the pods of a workload have an `emptyDir` that looks like their data.
-    fn has_data_in_empty_dir(&self, workload: WorkloadRef<'_>) -> bool {
-        let Some(PodTemplate { spec, .. }) = self.template_of(workload) else { return false };
-        let is_temporary = |mount: &Mount| {
-            spec.volumes.iter().any(|it| it.storage == Storage::Temporary && it.name.known() == mount.volume.as_ref())
-        };
-        let is_for_data = |mount: &Mount| {
-            let called = [mount.volume.as_deref().unwrap_or(""), &mount.path];
-            called.iter().flat_map(|it| it.split(['-', '/'])).any(|word| OF_DATA.contains(&word))
-                || mount.path.starts_with("/var/lib/") && self.sign_of_state(workload).is_some()
-        };
-        let mut mounts = spec.containers.iter().flat_map(|it| &it.mounts);
-        mounts.any(|it| !it.read_only && is_temporary(it) && is_for_data(it))
-    }
-
     /// The workload whose pods a change replaces.
-    fn updated_by(&self, change: &Change) -> Option<WorkloadRef<'_>> {
+    pub(super) fn updated_by(&self, change: &Change) -> Option<WorkloadRef<'_>> {
         let place = if let Change::Move { to, .. } = change { to.base } else { change.base() };
         self.workload_at(place).filter(|it| it.template.as_ref().is_some_and(|pod| pod.block.span.contains(place)))
     }

@@ -1,0 +1,64 @@
+//! Updates that cost data. Any change of a pod starts one, so no repair makes such a change.
+
+use crate::cluster::platform::stores::{Data, Store};
+use crate::cluster::{Cluster, Need, WorkloadRef};
+use crate::model::{Mount, PodTemplate, Storage};
+use crate::repair::Repair;
+
+/// Words in the names and paths of volumes with files that somebody would miss.
+const OF_DATA: &[&str] = &["data", "db", "storage", "uploads"];
+
+/// The same for what is yet to be sent, of which no other pod has a copy.
+const OF_QUEUES: &[&str] = &["outbox", "overflow", "queue", "spool"];
+
+impl Cluster<'_> {
+    /// Whether a repair starts an update that deletes data with the old pod, or puts a second server on them.
+    pub(crate) fn starts_costly_update(&self, repair: &Repair) -> bool {
+        repair.changes.iter().filter_map(|change| self.updated_by(change)).any(|workload| {
+            self.store_in_pod(workload).is_some()
+                || self.keeps_data_in_memory(workload)
+                || workload.is_long_running() && self.may_lose_files(workload)
+                || self.store_of(workload).is_some_and(|store| self.suffers_from_update(store))
+        })
+    }
+
+    fn suffers_from_update(&self, store: Store<'_>) -> bool {
+        let workload = store.container.workload;
+        let is_on_folder = || self.obstacles(workload).iter().any(|it| matches!(it.need, Need::Folder(_)));
+        self.may_miss_its_volume(store)
+            || matches!(store.data, Data::Nowhere(_)) && self.fixed_replicas(workload) == Some(1)
+            || !store.expendable && self.rollouts_of(workload).any(|it| it.surge > 0) && is_on_folder()
+    }
+
+    /// Whether the pods of a workload may have data that nobody else has, and no place for them that outlives them.
+    fn may_lose_files(&self, workload: WorkloadRef<'_>) -> bool {
+        let has_state = || self.sign_of_state(workload).is_some();
+        // Overlays that cannot be built may leave the number as it is written.
+        let pods = self.replicas_of(workload).lowest.or(workload.replicas.or(1));
+        let is_alone = pods == Some(1) && !workload.is_per_node();
+        // The members of a StatefulSet get theirs back from one another.
+        let has_no_copy = || is_alone || !workload.is_stateful() && has_state();
+        let is_lost = |mount: &Mount| {
+            let is_for_data = speaks_of(mount, OF_DATA) || mount.path.starts_with("/var/lib/") && has_state();
+            is_for_data && has_no_copy() || speaks_of(mount, OF_QUEUES)
+        };
+        self.template_of(workload).is_some_and(|pod| temporary_mounts(pod).any(is_lost))
+            || is_alone && self.autoscalers_of(workload).next().is_none() && !self.has_data(workload) && has_state()
+    }
+}
+
+/// Where the containers of a pod may write to a volume that ends with it.
+fn temporary_mounts(PodTemplate { spec, .. }: &PodTemplate) -> impl Iterator<Item = &Mount> {
+    spec.containers.iter().flat_map(|it| &it.mounts).filter(|mount| {
+        !mount.read_only
+            && spec
+                .volumes
+                .iter()
+                .any(|it| it.storage == Storage::Temporary && it.name.known() == mount.volume.as_ref())
+    })
+}
+
+fn speaks_of(mount: &Mount, words: &[&str]) -> bool {
+    let called = [mount.volume.as_deref().unwrap_or(""), &mount.path];
+    called.iter().flat_map(|it| it.split(['-', '_', '/'])).any(|word| words.contains(&word))
+}
