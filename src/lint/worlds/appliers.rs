@@ -192,11 +192,22 @@ impl Worlds {
         self.appliers.iter().any(|it| leaves_out(it) && it.applies(folder)) && all().all(leaves_out)
     }
 
+    /// Whether any order was put aside.
+    pub(super) fn has_order_aside(&self) -> bool {
+        self.appliers.iter().any(|it| it.aside.is_some())
+    }
+
     /// Whether only applications of Argo CD that were put aside lead to a folder, while others are in force.
     pub(in crate::lint) fn is_retired(&self, folder: &str) -> bool {
         let in_force = || self.appliers.iter().filter(|it| it.aside.is_none());
-        let is_reached = |folder: &str| in_force().any(|it| it.may_lead_to(folder));
-        let mut own = self.appliers.iter().filter(|it| it.is_argo_cd() && it.applies(folder));
+        // Without `directory.recurse`, only a kustomization or a chart leads Argo CD further down.
+        let stays_above = |it: &Applier, folder: &str| {
+            matches!(&it.target, Target::Folder(own) if own != folder && !self.recipes.contains_key(own))
+                && it.is_argo_cd()
+                && !folder.contains("/templates")
+        };
+        let is_reached = |folder: &str| in_force().any(|it| it.may_lead_to(folder) && !stays_above(it, folder));
+        let mut own = self.appliers.iter().filter(|it| it.aside.is_some() && it.is_argo_cd() && it.applies(folder));
         own.any(|it| it.aside.as_deref().is_some_and(|aside| !is_reached(aside)))
             && in_force().next().is_some()
             && !is_reached(folder)

@@ -259,7 +259,12 @@ impl Worlds {
             }
         }
         let folders = self.all.iter().filter_map(|world| world.folder.as_ref());
-        let is_aside = |it: &&String| orders_of.is_unnamed_legacy(it, calls) || orders_of.is_switched_off(it, calls);
+        let may_be_retired = self.has_order_aside();
+        let is_aside = |it: &&String| {
+            orders_of.is_unnamed_legacy(it, calls)
+                || orders_of.is_switched_off(it, calls)
+                || may_be_retired && self.is_retired(it)
+        };
         neglected.passed_over.extend(folders.filter(is_aside).cloned());
         (neglected, copied)
     }

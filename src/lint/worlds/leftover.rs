@@ -198,7 +198,11 @@ impl<'w> Told<'w> {
             let parts = self.parts();
             !parts.contains(folder) && parts.iter().filter(|part| is_piece(part)).count() >= SEVERAL
         };
+        // For Flux a piece needs no kustomization.
+        let has_plain_piece =
+            || self.by_flux.iter().any(|path| is_below(path, folder)) && self.above(folder).any(|it| self.is_built(it));
         (self.delivered.iter().any(|path| is_piece(path))
+            || has_plain_piece()
             || is_delivered_as_parts()
             || is_empty && self.recipes.iter().any(uses_piece))
             && !self.leads_to_orders(folder)
