@@ -378,6 +378,11 @@ impl Instance {
     }
 }
 
+/// The amount of a budget in whose place some help writes the other one.
+pub(super) fn replaced(help: &str) -> Option<&'static str> {
+    help.contains(crate::cluster::FOR_MINIMUM).then_some("minAvailable")
+}
+
 /// How a patch takes away the fields that the first way of some help does without.
 pub(super) fn nulls<'f>(help: &str, fields: impl Iterator<Item = &'f str>) -> Option<String> {
     let nulls: Vec<String> =

@@ -85,7 +85,8 @@ impl Cluster<'_> {
         let is_variant =
             image.tag.unwrap_or("").split(|it: char| !it.is_ascii_alphabetic()).any(|it| VARIANTS.contains(&it));
         // A last stage that starts nothing is there to hand files out.
-        let is_namesake = recipe.program()? == image.name
+        let program = recipe.program()?;
+        let is_namesake = program == image.name
             || path.contains(image.name)
             || image.name.contains(&self.repository(container)?.name().to_ascii_lowercase());
         // A release in a private registry may be a copy of what others have published.

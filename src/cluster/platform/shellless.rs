@@ -100,7 +100,7 @@ impl Cluster<'_> {
 
     /// Whether a container's image has no `sleep`, by its name or by how the project builds its images.
     pub(in crate::cluster) fn lacks_sleep(&self, container: ContainerRef<'_>) -> bool {
-        let has_none = |image: &Image<'_>| lacks(image, "sleep");
+        let has_none = |image: &Image<'_>| base_lacks(image, "sleep");
         !runs_one_itself(container.container)
             && (container.image().map(Image::parse).is_some_and(|image| has_none(&image))
                 || self.is_built_bare(container, has_none))
@@ -109,7 +109,7 @@ impl Cluster<'_> {
     /// The Dockerfile of a container's image and its base, where that has no shell and nothing says that one is added.
     pub fn bare_base(&self, container: ContainerRef<'_>) -> Option<(String, String)> {
         let (path, recipe) = self.recipe_with_base(container).filter(|_| !lives_by_one(container.container))?;
-        (!recipe.may_add(PROGRAMS) && lacks(&Image::parse(&recipe.base), "sh")).then_some((path, recipe.base))
+        (!recipe.may_add(PROGRAMS) && base_lacks(&Image::parse(&recipe.base), "sh")).then_some((path, recipe.base))
     }
 
     /// A hook as it is where its container runs: one whose program does not exist there fails at once.
@@ -126,6 +126,7 @@ impl Cluster<'_> {
         let base = self.bare_base(container).map(|(_, base)| base);
         let image = base.as_deref().or(container.image()).filter(|_| !mounts_programs(container.container));
         let Some(image) = image.map(Image::parse) else { return hook };
+        let lacks = if base.is_some() { base_lacks } else { lacks };
         // A shell may be there, and what its script waits with may not.
         let script = words.iter().skip(1).filter_map(Field::known);
         let sleeps =
@@ -173,6 +174,11 @@ fn runs_one_itself(container: &Container) -> bool {
     own.is_some_and(|own| PROGRAMS.contains(&own.rsplit('/').next().unwrap_or(own)))
 }
 
+/// Whether what a Dockerfile builds upon lacks a program. In a manifest, `scratch` only holds the place of an image.
+fn base_lacks(image: &Image<'_>, program: &str) -> bool {
+    image.repository == "scratch" || lacks(image, program)
+}
+
 fn lacks(image: &Image<'_>, program: &str) -> bool {
     let tag = image.tag.unwrap_or("");
     let holds = |parts: &[String]| parts.iter().any(|part| tag.contains(part.as_str()));
@@ -182,16 +188,15 @@ fn lacks(image: &Image<'_>, program: &str) -> bool {
         let (version, since) = (image.version(), row.since.as_deref().map(data::version));
         since.is_some_and(|since| !version.is_empty() && version < since)
     };
-    image.repository == "scratch"
-        || ROWS.iter().filter(known).any(|row| {
-            matches(&row.image, image.repository)
-                && (row.tags.is_empty() || holds(&row.tags))
-                && !holds(&row.but)
-                && !row.except.iter().any(|name| image.name.starts_with(name.as_str()))
-                && !row.has.iter().any(|has| has == program)
-                && (row.lacks.is_empty() || row.lacks.iter().any(|lacks| lacks == program))
-                && !old(row)
-        })
+    ROWS.iter().filter(known).any(|row| {
+        matches(&row.image, image.repository)
+            && (row.tags.is_empty() || holds(&row.tags))
+            && !holds(&row.but)
+            && !row.except.iter().any(|name| image.name.starts_with(name.as_str()))
+            && !row.has.iter().any(|has| has == program)
+            && (row.lacks.is_empty() || row.lacks.iter().any(|lacks| lacks == program))
+            && !old(row)
+    })
 }
 
 /// Whether a container runs on Windows, as its pod or its image says.

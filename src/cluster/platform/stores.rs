@@ -128,11 +128,11 @@ impl Cluster<'_> {
     /// only the server waits then, it takes writes that its successor never gets.
     pub(in crate::cluster) fn may_be_deposed(&self, container: ContainerRef<'_>) -> bool {
         let workload = container.workload;
+        let may_start_by_script = || system_by_image(container).is_some();
         let may_hand_over = |other: ContainerRef<'_>| other.index != container.index && !is_sidecar(other.container);
         self.replicas_of(workload).lowest > Some(1)
             && self.containers(workload).any(may_hand_over)
-            // A script may start it.
-            && self.store_of(workload).map_or_else(|| system_by_image(container).is_some(), |it| it.container.index == container.index)
+            && self.store_of(workload).map_or_else(may_start_by_script, |it| it.container.index == container.index)
     }
 
     /// Whether the pods of a workload have data, as far as the manifests tell.

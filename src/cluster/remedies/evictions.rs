@@ -6,6 +6,9 @@ use crate::cluster::{BudgetNumbers, Cluster, Floor, Limit, Matched, Of, Strategy
 use crate::model::{Amount, Budget, Selector, Spanned, WorkloadKind};
 use crate::repair::Repair;
 
+/// What follows the amount that a budget is to have instead.
+pub(crate) const FOR_MINIMUM: &str = " in place of `minAvailable`";
+
 /// How values take back the `minAvailable` of a chart, behind what they write in its place.
 pub(crate) const NO_MINIMUM: &str = " and `minAvailable: null`";
 
@@ -64,7 +67,7 @@ impl Cluster<'_> {
     pub(in crate::cluster) fn without_minimum(&self, budget: Of<'_, Budget>) -> &'static str {
         match budget.limit() {
             Limit::MinAvailable(_) if self.is_of_chart(budget.object) => NO_MINIMUM,
-            Limit::MinAvailable(_) => " in place of `minAvailable`",
+            Limit::MinAvailable(_) => FOR_MINIMUM,
             _ => "",
         }
     }
@@ -176,7 +179,7 @@ impl Cluster<'_> {
                 None,
             );
         }
-        let place = if let Limit::MinAvailable(_) = budget.limit() { " in place of `minAvailable`" } else { "" };
+        let place = if let Limit::MinAvailable(_) = budget.limit() { FOR_MINIMUM } else { "" };
         let amount = "`maxUnavailable: 1`";
         let both = repair.map(|repair| Repair { title: format!("{}, and write {amount}", repair.title), ..repair });
         (

@@ -44,7 +44,8 @@ impl Carrier<'_> {
         let others = self.world.rendering.inputs.iter().filter(|id| **id != origin.source);
         let texts = others.map(|id| self.project.file(*id).and_then(File::whole_text));
         let comes_back = |key: &&str| texts.clone().any(|text| text.is_none_or(|text| text.contains(key)));
-        let removed = || repair.into_iter().flat_map(Repair::removed).filter(comes_back);
+        let replaced = super::replaced(&help).filter(|_| repair.is_none());
+        let removed = || repair.into_iter().flat_map(Repair::removed).chain(replaced).filter(comes_back);
         if let Some(field) = removed().next().filter(|_| matches!(self.key_before(origin), Some("path" | "value"))) {
             return noted(
                 &help,

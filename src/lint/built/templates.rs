@@ -3,7 +3,7 @@
 use std::cmp::Reverse;
 
 use super::carry::Carrier;
-use crate::cluster::{GRACE, NO_MINIMUM};
+use crate::cluster::{FOR_MINIMUM, GRACE, NO_MINIMUM};
 use crate::compose::helm::values_in;
 use crate::compose::places::Piece;
 use crate::compose::{Offer, Remark, SELECTOR};
@@ -28,7 +28,7 @@ impl Carrier<'_> {
         let template = self.project.file(origin.source).and_then(File::whole_text).unwrap_or("");
         let is_block = || self.written(origin).is_some_and(|it| it.contains("toYaml"));
         let help = if !is_of_values && !self.is_packed(origin) {
-            help.replacen(NO_MINIMUM, " in place of `minAvailable`", 1)
+            help.replacen(NO_MINIMUM, FOR_MINIMUM, 1)
         } else if template.contains("minAvailable:") && !template.contains("maxUnavailable") {
             help.replacen(NO_MINIMUM, " in place of `minAvailable` in the template", 1)
         } else {
