@@ -49,7 +49,7 @@ pub use postgres::Postgres;
 pub use probe::{Action, Actions, Hook, Probe};
 pub(crate) use quantity::as_quantity;
 pub use quantity::thousandths;
-pub use quota::Quota;
+pub use quota::{LimitRange, Quota};
 pub use read::{Problem, ProblemKind, read_item, read_kustomization, read_object};
 pub(crate) use scaling::scales_pods;
 pub use scaling::{Autoscaler, AutoscalerKind, Budget, TargetRef, Trigger, VerticalAutoscaler};
@@ -96,6 +96,7 @@ impl Object {
                 | Body::Gateway(_)
                 | Body::StorageClass(_)
                 | Body::PriorityClass(_)
+                | Body::LimitRange(_)
                 | Body::Other
         );
         !is_aside || self.misnamed.is_some()
@@ -180,6 +181,8 @@ pub enum Body {
     StorageClass(StorageClass),
     /// `ResourceQuota`: it may leave no room for one more pod.
     Quota(Quota),
+    /// `LimitRange`: it says what containers take of a quota by default, and no rule speaks of it.
+    LimitRange(LimitRange),
     /// `PriorityClass`: it says which pods give way to others, and no rule speaks of it.
     PriorityClass(PriorityClass),
     /// `Namespace`

@@ -37,7 +37,7 @@ pub fn is_custom(group: &str) -> bool {
 #[rustfmt::skip]
 const RELEVANT: &[&str] = &[
     "APIService", "Application", "ApplicationSet", "Canary", "CloneSet", "Component", "CronJob", "DaemonSet", "Deployment", "DeploymentConfig", "GRPCRoute", "Gateway", "GitRepository", "HTTPRoute",
-    "HTTPScaledObject", "HorizontalPodAutoscaler", "Ingress", "Job", "Kustomization", "MutatingWebhookConfiguration", "Namespace", "PersistentVolume", "PersistentVolumeClaim", "Pod", "PodDisruptionBudget",
+    "HTTPScaledObject", "HorizontalPodAutoscaler", "Ingress", "Job", "Kustomization", "LimitRange", "MutatingWebhookConfiguration", "Namespace", "PersistentVolume", "PersistentVolumeClaim", "Pod", "PodDisruptionBudget",
     "PriorityClass", "ReplicaSet", "ReplicationController", "ResourceQuota", "Rollout", "Route", "ScaledObject", "Service", "ServiceMonitor", "StatefulSet", "StorageClass", "TCPRoute",
     "TLSRoute", "TargetGroupBinding", "UDPRoute", "VMServiceScrape", "ValidatingWebhookConfiguration", "VerticalPodAutoscaler", "VirtualService",
 ];
@@ -61,6 +61,7 @@ pub(super) enum Kind {
     Claim,
     Volume,
     Quota,
+    LimitRange,
     StorageClass,
     PriorityClass,
     Namespace,
@@ -112,6 +113,7 @@ impl Kind {
             ("", "PersistentVolumeClaim") => Self::Claim,
             ("", "PersistentVolume") => Self::Volume,
             ("", "ResourceQuota") => Self::Quota,
+            ("", "LimitRange") => Self::LimitRange,
             ("storage.k8s.io", "StorageClass") => Self::StorageClass,
             ("scheduling.k8s.io", "PriorityClass") => Self::PriorityClass,
             ("", "Namespace") => Self::Namespace,

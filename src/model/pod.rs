@@ -270,6 +270,8 @@ pub struct Container {
     pub requests: Vec<Request>,
     /// `resources.limits`
     pub limits: Vec<Request>,
+    /// Whether `resources` says more than is known, as with a placeholder.
+    pub has_unknown_resources: bool,
     /// A request above the limit of the same resource: both, as `cpu: 2`.
     pub overrun: Option<Box<[Spanned<String>; 2]>>,
 }

@@ -1,6 +1,6 @@
 //! What a namespace may have.
 
-use super::Spanned;
+use super::{Request, Spanned};
 
 /// A ResourceQuota.
 #[derive(Clone, Debug, Default)]
@@ -9,4 +9,13 @@ pub struct Quota {
     pub hard: Vec<(String, Spanned<i64>)>,
     /// Whether it only counts some of the pods of servers, or none: by their priority, say.
     pub is_scoped: bool,
+}
+
+/// What a LimitRange gives the containers that say nothing themselves.
+#[derive(Clone, Debug, Default)]
+pub struct LimitRange {
+    /// `defaultRequest`, or what stands for it.
+    pub requests: Vec<Request>,
+    /// `default`, or `max`.
+    pub limits: Vec<Request>,
 }

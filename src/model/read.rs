@@ -326,6 +326,7 @@ fn rules(kind: Kind) -> (Schema, &'static Mapping) {
         | Kind::ApiService
         | Kind::Postgres
         | Kind::Quota
+        | Kind::LimitRange
         | Kind::StorageClass
         | Kind::PriorityClass
         | Kind::Other => (Schema::Custom, &CUSTOM),
@@ -410,6 +411,7 @@ fn body(kind: Kind, object: &Fields<'_, '_>, metadata: &Metadata, api_version: &
         Kind::Claim => Body::Claim(service::claim(object)),
         Kind::Volume => Body::Volume(service::volume(object)),
         Kind::Quota => Body::Quota(quota::quota(object)),
+        Kind::LimitRange => Body::LimitRange(quota::limit_range(object)),
         Kind::StorageClass => Body::StorageClass(StorageClass { provisioner: object.text("provisioner") }),
         Kind::PriorityClass => Body::PriorityClass(PriorityClass { value: object.int("value") }),
         Kind::Namespace => Body::Namespace(Namespace),

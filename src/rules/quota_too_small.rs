@@ -12,7 +12,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
             .label("no pod is made beyond this")
             .because(largest.object.title(), format!("{} takes most", largest.title()))
             .help(format!("{}, or ask for less", raise(lacks)));
-        out.push(finding.severity(severity(lack)).about(quota.subject()));
+        out.push(weighed(finding, lack).about(quota.subject()));
     }
     for workload in cluster.workloads() {
         let lacks = cluster.lacks_of(workload);
@@ -23,7 +23,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
             .label("no old pod goes first")
             .because(lack.hard.place(), "no pod is made beyond this")
             .help(raise(lacks) + &cluster.within_quota_advice(workload));
-        out.push(finding.severity(severity(lack)).about(workload.subject()));
+        out.push(weighed(finding, lack).about(workload.subject()));
     }
 }
 
@@ -36,6 +36,9 @@ fn raise(lacks: &[Lack]) -> String {
     format!("raise the quota to at least {}", lacks.iter().map(needed).collect::<Vec<_>>().join(", "))
 }
 
-fn severity(lack: &Lack) -> Severity {
-    if lack.is_certain { Severity::Error } else { Severity::Warning }
+fn weighed(mut finding: Finding, lack: &Lack) -> Finding {
+    if let Some(range) = lack.range {
+        finding = finding.because(range, "containers that name no amount get its defaults");
+    }
+    finding.severity(if lack.is_certain { Severity::Error } else { Severity::Warning })
 }

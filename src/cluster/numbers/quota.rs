@@ -7,7 +7,8 @@ use foldhash::{HashMap, HashSet};
 
 use super::resources::{pod_limits, pod_requests};
 use crate::cluster::{Cluster, Distance, Of, WorkloadRef};
-use crate::model::{Body, Object, Quota, Spanned};
+use crate::model::{Body, LimitRange, Object, Quota, Spanned};
+use crate::source::Span;
 
 /// How many quotas of one namespace and folder are counted.
 const MOST_QUOTAS: usize = 16;
@@ -28,6 +29,8 @@ pub struct Lack {
     pub more: i64,
     /// The workload that takes most.
     pub largest: u32,
+    /// The LimitRange whose defaults some of the pods get.
+    pub range: Option<Span>,
     /// Whether what is in the file of the quota is enough for that: the files of a folder may be applied apart.
     pub is_certain: bool,
 }
@@ -47,6 +50,8 @@ struct Taker<'c> {
     workload: WorkloadRef<'c>,
     requests: BTreeMap<&'c str, i64>,
     limits: BTreeMap<&'c str, i64>,
+    /// The LimitRange that has added to these.
+    range: Option<Span>,
     pods: i64,
     /// As many, or what `replicas` says if that is more.
     written: i64,
@@ -86,10 +91,19 @@ impl Cluster<'_> {
         let unbuilt: HashSet<u32> =
             self.objects().filter(|it| matches!(it.body, Body::Kustomization(_))).filter_map(folder).collect();
         homes.retain(|(folder, _), _| !unbuilt.contains(folder));
+        let mut ranges = HashMap::default();
+        for (home, range) in self.linked(&self.all.others, defaults).filter_map(|it| Some((home(it.object)?, it))) {
+            // Nobody knows which of several comes first.
+            ranges.entry(home).and_modify(|only| *only = None).or_insert(Some(range));
+        }
         let resized = self.resized();
         for workload in self.all_workloads().filter(|it| !resized.contains(&it.id)) {
-            if let Some((_, takers)) = home(workload.object).and_then(|home| homes.get_mut(&home)) {
-                takers.extend(self.taker(workload));
+            if let Some(home) = home(workload.object)
+                && let Some((_, takers)) = homes.get_mut(&home)
+            {
+                let range = ranges.get(&home).copied().flatten();
+                let range = range.filter(|it| self.distance(it.object, workload.object) <= Distance::Folder);
+                takers.extend(self.taker(workload, range));
             }
         }
         for (quotas, takers) in homes.values() {
@@ -117,7 +131,7 @@ impl Cluster<'_> {
         all.filter_map(|vertical| Some(self.workload_of_vertical(vertical)?.id)).collect()
     }
 
-    fn taker<'c>(&'c self, workload: WorkloadRef<'c>) -> Option<Taker<'c>> {
+    fn taker<'c>(&'c self, workload: WorkloadRef<'c>, range: Option<Of<'c, LimitRange>>) -> Option<Taker<'c>> {
         let replicas = self.replicas_of(workload);
         let is_paused = |it: &Object| it.metadata.annotations.get("autoscaling.keda.sh/paused-replicas").is_some();
         let runs_as_written = workload.is_replicated()
@@ -131,12 +145,19 @@ impl Cluster<'_> {
         let ahead = if self.strategy_of(workload).keeps_old_pods() { surge } else { surge.min(1) };
         let spec = &self.template_of(workload)?.spec;
         let written = pods.max(replicas.declared.unwrap_or(0));
-        Some(Taker { workload, requests: pod_requests(spec), limits: pod_limits(spec), pods, written, ahead })
+        let requests = pod_requests(spec, range.map_or(&[], |it| &it.body.requests));
+        let limits = pod_limits(spec, range.map_or(&[], |it| &it.body.limits));
+        let range = range.filter(|_| requests != pod_requests(spec, &[]) || limits != pod_limits(spec, &[]));
+        Some(Taker { workload, requests, limits, range: range.map(|it| it.object.title()), pods, written, ahead })
     }
 }
 
 fn a_quota(object: &Object) -> Option<&Quota> {
     if let Body::Quota(body) = &object.body { Some(body) } else { None }
+}
+
+fn defaults(object: &Object) -> Option<&LimitRange> {
+    if let Body::LimitRange(body) = &object.body { Some(body).filter(|it| !it.requests.is_empty()) } else { None }
 }
 
 /// Whether the quotas of two files limit the same: then only one of them is meant to be applied.
@@ -157,11 +178,13 @@ fn count(quota: Of<'_, Quota>, takers: &[&Taker<'_>], lacks: &mut Lacks) {
         let in_file = taken().filter(|(it, _)| it.object.span.source == quota.object.span.source);
         let surely = in_file.map(|(_, amount)| amount).fold(0, i64::saturating_add);
         let needs = || shares.iter().map(|(it, share)| (it.workload.id, share.saturating_mul(it.ahead)));
+        let range = shares.iter().find_map(|(it, _)| it.range);
         let of_quota = needs().map(|(_, more)| (quota.id, more)).max();
         for (id, more) in needs().chain(of_quota).filter(|(_, more)| used.saturating_add(*more) > hard.value) {
-            let is_certain = surely.saturating_add(more) > hard.value;
+            let is_certain = surely.saturating_add(more) > hard.value
+                && range.is_none_or(|it| it.source == quota.object.span.source);
             let (quota, name, hard) = (quota.title(), name.clone(), hard.clone());
-            let lack = Lack { quota, name, hard, used, written, more, largest: largest.id, is_certain };
+            let lack = Lack { quota, name, hard, used, written, more, largest: largest.id, range, is_certain };
             lacks.entry(id).or_default().push(lack);
         }
     }

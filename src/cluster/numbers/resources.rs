@@ -6,25 +6,30 @@ use std::collections::{BTreeMap, BTreeSet};
 use crate::model::{Container, PodSpec, Request};
 
 /// What a pod asks for: as its containers do, unless it says so as a whole.
-pub(crate) fn pod_requests(spec: &PodSpec) -> BTreeMap<&str, i64> {
-    let mut all = of_containers(spec, |container| &container.requests);
+pub(crate) fn pod_requests<'c>(spec: &'c PodSpec, defaults: &'c [Request]) -> BTreeMap<&'c str, i64> {
+    let mut all = of_containers(spec, defaults, |container| &container.requests);
     all.extend(spec.requests.iter().map(|one| (&*one.resource, one.thousandths)));
     all
 }
 
 /// Its limits, but for those that it may have as a whole.
-pub(super) fn pod_limits(spec: &PodSpec) -> BTreeMap<&str, i64> {
-    let mut all = of_containers(spec, |container| &container.limits);
+pub(super) fn pod_limits<'c>(spec: &'c PodSpec, defaults: &'c [Request]) -> BTreeMap<&'c str, i64> {
+    let mut all = of_containers(spec, defaults, |container| &container.limits);
     all.retain(|name, _| spec.requests.iter().all(|one| &*one.resource != *name));
     all
 }
 
 /// The containers together, or the greediest of the init containers if that is more.
-fn of_containers(spec: &PodSpec, amounts: fn(&Container) -> &[Request]) -> BTreeMap<&str, i64> {
+fn of_containers<'c>(
+    spec: &'c PodSpec,
+    defaults: &'c [Request],
+    amounts: fn(&Container) -> &[Request],
+) -> BTreeMap<&'c str, i64> {
     let containers = spec.containers.iter().chain(&spec.init_containers);
-    let names: BTreeSet<&str> = containers.flat_map(amounts).map(|one| &*one.resource).collect();
+    let names: BTreeSet<&str> = containers.flat_map(amounts).chain(defaults).map(|one| &*one.resource).collect();
     let asks = |container: &Container, name: &str| {
-        amounts(container).iter().find(|one| &*one.resource == name).map_or(0, |one| one.thousandths)
+        let defaults = defaults.iter().filter(|_| !container.has_unknown_resources);
+        amounts(container).iter().chain(defaults).find(|one| &*one.resource == name).map_or(0, |one| one.thousandths)
     };
     let sum = |name: &str| {
         let (mut most, mut beside) = (0_i64, 0_i64);

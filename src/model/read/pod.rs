@@ -144,6 +144,7 @@ fn container(fields: &Fields<'_, '_>, pod: Node<'_>) -> Container {
         devices: resources.as_ref().map(devices).unwrap_or_default(),
         requests: resources.as_ref().map(requests).unwrap_or_default(),
         limits: resources.as_ref().map(limits).unwrap_or_default(),
+        has_unknown_resources: fields.get("resources").is_some_and(|at| has_unknown_amount(at.node)),
         overrun: resources.as_ref().and_then(overrun),
     }
 }
@@ -176,6 +177,12 @@ fn requests(resources: &Fields<'_, '_>) -> Vec<Request> {
 fn limits(resources: &Fields<'_, '_>) -> Vec<Request> {
     let entries = resources.get("limits").into_iter().flat_map(|at| at.node.entries());
     entries.filter_map(|it| Some(Request { resource: it.key.into(), thousandths: quantity(it.value)? })).collect()
+}
+
+fn has_unknown_amount(resources: Node<'_>) -> bool {
+    let is_open = |node: Node<'_>| !matches!(node.value(), Value::Mapping | Value::Null);
+    is_open(resources)
+        || resources.entries().any(|it| is_open(it.value) || it.value.entries().any(|it| quantity(it.value).is_none()))
 }
 
 fn overrun(resources: &Fields<'_, '_>) -> Option<Box<[Spanned<String>; 2]>> {

@@ -8,7 +8,7 @@ use crate::simulate::state::{Needs, Operator, Port, Requirement, Toleration};
 /// What a pod asks of a node, but for other pods and volumes. Of the labels of nodes only names and zones are known.
 pub(super) fn plain_needs(spec: &PodSpec, is_live: bool) -> Needs {
     let mut needs = Needs { node: spec.node_name.known().cloned(), ..Needs::default() };
-    for (name, thousandths) in pod_requests(spec) {
+    for (name, thousandths) in pod_requests(spec, &[]) {
         match name {
             "cpu" => needs.cpu = thousandths,
             "memory" => needs.memory = thousandths / 1000,
