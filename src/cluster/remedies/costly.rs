@@ -1,5 +1,6 @@
 //! Updates that cost data. Any change of a pod starts one, so no repair makes such a change.
 
+use crate::cluster::platform::image::Image;
 use crate::cluster::platform::stores::{Data, Store};
 use crate::cluster::{Cluster, Need, WorkloadRef};
 use crate::model::{Mount, PodTemplate, Storage};
@@ -10,6 +11,9 @@ const OF_DATA: &[&str] = &["data", "db", "storage", "uploads"];
 
 /// The same for what is yet to be sent, of which no other pod has a copy.
 const OF_QUEUES: &[&str] = &["outbox", "overflow", "queue", "spool"];
+
+/// Words in the images of mail servers, which queue what they have accepted in files.
+const MAIL_SERVERS: &[&str] = &["exim", "exim4", "opensmtpd", "postfix"];
 
 impl Cluster<'_> {
     /// Whether a repair starts an update that deletes data with the old pod, or puts a second server on them.
@@ -44,7 +48,13 @@ impl Cluster<'_> {
         };
         self.template_of(workload).is_some_and(|pod| temporary_mounts(pod).any(is_lost))
             || is_alone && self.autoscalers_of(workload).next().is_none() && !self.has_data(workload) && has_state()
+            || self.containers(workload).filter_map(|it| it.container.image()).any(queues_mail)
+                && !self.has_data(workload)
     }
+}
+
+fn queues_mail(image: &str) -> bool {
+    Image::parse(image).name.split(['-', '_']).any(|word| MAIL_SERVERS.contains(&word))
 }
 
 /// Where the containers of a pod may write to a volume that ends with it.
