@@ -48,6 +48,8 @@ pub struct ServicePort {
     pub port: Field<i64>,
     /// `targetPort`; the same as `port` when absent.
     pub target: Field<PortRef>,
+    /// `appProtocol`, in small letters.
+    pub app_protocol: Option<String>,
     /// `protocol`
     pub protocol: Field<String>,
 }

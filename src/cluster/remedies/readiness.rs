@@ -2,7 +2,7 @@
 
 use foldhash::HashMap;
 
-use crate::cluster::numbers::probing::{OTHER_PROTOCOLS, Protocol};
+use crate::cluster::numbers::probing::{OTHER_PROTOCOLS, Protocol, is_other_protocol};
 use crate::cluster::numbers::sibling::is_for_work;
 use crate::cluster::relations::exposure::{is_port, probes};
 use crate::cluster::relations::ports::speaks;
@@ -62,6 +62,10 @@ impl Cluster<'_> {
         }
         // Ports are named after their protocol, perhaps with more behind a dash.
         let names = [port.and_then(|port| port.name.known()), from.and_then(|port| port.name.known())];
+        // `tcp` and `http2` only tell a proxy how to carry it.
+        let said = from.and_then(|port| port.app_protocol.as_ref());
+        let said = said.filter(|it| ["grpc", "http"].contains(&it.as_str()) || is_other_protocol(it));
+        let names = if said.is_some() { [said, None] } else { names };
         let protocols = || names.iter().flatten().map(|name| name.split('-').next().unwrap_or(""));
         let numbers = [Some(number), from.and_then(|port| port.port.known().copied())];
         let is_other = |row: &Protocol| {

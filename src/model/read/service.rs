@@ -48,6 +48,7 @@ fn port(fields: &Fields<'_, '_>) -> ServicePort {
             Field::Set(target) if matches!(&target.value, PortRef::Name(name) if name.is_empty()) => Field::Absent,
             target => target,
         },
+        app_protocol: fields.text("appProtocol").known().map(|it| it.to_ascii_lowercase()),
         protocol: fields.filled("protocol"),
     }
 }
