@@ -321,3 +321,26 @@ fn a_kustomization_that_gathers_applications_leaves_each_its_own_options() {
     let (_, report, _) = run(&folder, &["--select=replicas-fight-autoscaler", "--output-format=json"]);
     assert!(report.contains("and `RespectIgnoreDifferences=true` in `syncOptions`"), "{report}");
 }
+
+#[test]
+fn a_base_for_others_may_lack_what_overlays_add() {
+    let web = "apiVersion: apps/v1\nkind: Deployment\nmetadata: {name: web}\nspec:\n  selector: {matchLabels: {app: web}}\n  \
+               template:\n    metadata: {labels: {app: web}}\n    \
+               spec: {containers: [{name: web, image: 'shop/web:1', volumeMounts: [{name: env, mountPath: /env}]}]}\n";
+    let plain = "resources: [../../web]\n";
+    let patch = "- {op: add, path: /spec/template/spec/volumes, value: [{name: env, emptyDir: {}}]}";
+    let patched = format!("{plain}patches: [{{target: {{kind: Deployment}}, patch: '{patch}'}}]\n");
+    let is_refused = |overlay: &str, order: &str| {
+        let files = [
+            ("web/web.yaml", web),
+            ("web/kustomization.yaml", "resources: [web.yaml]\n"),
+            ("bases/small/kustomization.yaml", plain),
+            ("live/prod/kustomization.yaml", overlay),
+            ("apps.yaml", order),
+        ];
+        run(&project(&files), &["--output-format=concise"]).1.contains("error[object-rejected]")
+    };
+    assert!(!is_refused(&patched, ""));
+    assert!(is_refused(plain, ""));
+    assert!(is_refused(&patched, &application("small", "bases/small")));
+}

@@ -46,6 +46,9 @@ impl<'w> Fellows<'w> {
 
     /// Whether another kustomization has what a finding in a world takes for absent.
     pub(super) fn answer(&self, world: &World, cluster: &Cluster<'_>, (rule, finding): &Found) -> bool {
+        if rule.id == "object-rejected" {
+            return self.worlds.is_some_and(|worlds| worlds.is_completed_elsewhere(world, finding.span));
+        }
         ASSUMED.iter().filter(|(id, _)| *id == rule.id).any(|(_, absent)| {
             let others =
                 cluster.namespace_of_subject(finding.subject).and_then(|it| self.that_may_be(*absent)?.get(it));

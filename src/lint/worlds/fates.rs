@@ -9,7 +9,7 @@ use foldhash::{HashMap, HashSet};
 
 use super::around::{Call, Calls};
 use super::called::Called;
-use super::leftover::{Told, has_sets};
+use super::leftover::{Told, has_sets, is_base};
 use super::paths::folder_of;
 use super::world::World;
 use super::{Fate, Worlds, causes, is_below, is_written_twice, orders};
@@ -304,17 +304,30 @@ impl Worlds {
         managed
     }
 
+    /// Whether a place is in a base that nobody is told to apply, and its file in an overlay, too. That one shows what those
+    /// who begin with the base have to add, and has its own finding if it does not.
+    pub(in crate::lint) fn is_completed_elsewhere(&self, world: &World, place: Span) -> bool {
+        let is_offered =
+            |it: &World| it.folder.as_ref().is_some_and(|folder| is_base(folder) || is_base(folder_of(folder)));
+        let file = world.origin(place).source;
+        is_offered(world)
+            && self.applier_of(world).is_none()
+            && self.built().any(|other| !is_offered(other) && other.rendering.inputs.contains(&file))
+    }
+
     /// Who applies the kustomization in which a file is forgotten.
     pub(in crate::lint) fn is_kept_from(&self, id: SourceId) -> Option<&'static str> {
         let label = self.forgotten.get(&id)?;
         let mut users = self.all.iter().filter(|world| world.rendering.inputs.contains(&label.span.source));
-        users.find_map(|world| {
-            let folder = world.folder.as_ref()?;
-            if self.is_by_flux(world) {
-                return Some("Flux");
-            }
-            self.roots.as_ref().is_some_and(|(delivered, _)| delivered.contains(folder)).then_some("Argo CD")
-        })
+        users.find_map(|world| self.applier_of(world))
+    }
+
+    fn applier_of(&self, world: &World) -> Option<&'static str> {
+        let folder = world.folder.as_ref()?;
+        if self.is_by_flux(world) {
+            return Some("Flux");
+        }
+        self.roots.as_ref().is_some_and(|(delivered, _)| delivered.contains(folder)).then_some("Argo CD")
     }
 
     /// Whether kustomizations take a file for a patch, and for nothing else.

@@ -228,7 +228,7 @@ pub(super) fn is_written_for_flux(folder: &str, by_flux: &BTreeSet<String>, reci
 }
 
 /// Whether a folder has what others begin with.
-fn is_base(folder: &str) -> bool {
+pub(super) fn is_base(folder: &str) -> bool {
     ["base", "bases"].contains(&name_of(folder))
 }
 
