@@ -669,6 +669,11 @@ fn help_in_a_chart_speaks_of_its_templates_and_values() {
     write("templates/proxy-budget.yaml", &format!("{{{{ if .Values.proxy.guard }}}}\n{literal}{{{{ end }}}}\n"));
     write("templates/web-budget.yaml", &format!("{{{{ if .Values.guard }}}}\n{literal}{{{{ end }}}}\n"));
     assert_eq!(help("missing-pdb"), "the chart has one: `guard` adds it");
+    write("templates/web.yaml", &WEB.replace("image: example/web:1", variable));
+    for (value, changes) in [("8080", false), ("1.10", true), ("123456789012", true), ("yes", true)] {
+        write("values.yaml", &format!("open: {value}\nproxy: {{}}\n"));
+        assert_eq!(help("wrong-type").as_str().unwrap().starts_with("quote it in the values"), changes, "{value}");
+    }
 }
 
 #[test]

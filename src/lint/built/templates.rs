@@ -40,7 +40,14 @@ impl Carrier<'_> {
                 noted(&help, "but not from a definition that a selector includes, too")
             }
             // To write the value there would take it from the values.
-            "wrong-type" if is_of_values && help.ends_with("\"`") => "put `| quote` behind what prints it".to_owned(),
+            "wrong-type" if is_of_values && help.ends_with("\"`") => {
+                let first = if self.is_printed_otherwise(place) {
+                    "quote it in the values, or Helm changes it, and "
+                } else {
+                    ""
+                };
+                format!("{first}put `| quote` behind what prints it")
+            }
             // The budget would grow with the pods.
             "pdb-blocks-eviction" if related.iter().any(|pods| self.have_one_key(place, pods.span)) => {
                 help.split(", or set ").next().unwrap_or(&help).to_owned()
@@ -71,6 +78,10 @@ impl Carrier<'_> {
         if self.is_packed(origin) {
             return noted(&help, "the template is in a packed chart: by a key of its values, or by a post-renderer");
         }
+        let help = match help.contains(" in `strategy`").then(|| key_of_strategy(template, origin)).flatten() {
+            Some(key) => help.replacen(" in `strategy`", &format!(" in `{key}` of the chart's values"), 1),
+            None => help,
+        };
         if let Some((path, line)) = help.contains(GRACE).then(|| self.follower_of_grace(template, origin)).flatten() {
             return noted(
                 &help,
@@ -102,6 +113,14 @@ impl Carrier<'_> {
             |file: &&File| file.source.location().strip_prefix(chart).is_some_and(|it| !it.starts_with("charts/"));
         let mut files = self.world.rendering.templates.iter().filter_map(|id| self.project.file(*id)).filter(is_own);
         files.find_map(|file| Some((file.source.path.as_str(), file.whole_text()?.lines().position(follows)? + 1)))
+    }
+
+    /// Whether Helm has made something else of what the values have: `1.1` of `1.10`, `1e+06` of a million, `true` of `yes`.
+    fn is_printed_otherwise(&self, place: Span) -> bool {
+        let printed = self.text().get(place.start as usize..place.end as usize);
+        let keys = self.remarks(place).filter(|it| it.is_key());
+        keys.filter_map(|it| self.written(it.place)?.split_once(": "))
+            .any(|(_, set)| !set.trim().starts_with(['"', '\'']) && Some(set.trim()) != printed)
     }
 
     /// Whether the same key of the values decides about two places.
@@ -218,6 +237,16 @@ impl Carrier<'_> {
     }
 }
 
+/// The key of the values that a template prints as the whole strategy of the workload at a place.
+fn key_of_strategy(template: &str, place: Span) -> Option<&str> {
+    let range = document_at(template, place.start);
+    let (before, after) = template.get(range.start as usize..range.end as usize)?.split_once("\n  strategy:")?;
+    let action = after.trim_start().lines().next().filter(|it| it.starts_with("{{") && it.contains("indent"))?;
+    let with = before.lines().next_back().filter(|it| it.contains("with ") && action.contains("toYaml . "));
+    let mut keys = values_in(with.unwrap_or(action));
+    keys.next().filter(|_| keys.next().is_none())?.strip_prefix(".Values.")
+}
+
 /// The field for which some help has a value that is empty to Helm, and a template another one in its place.
 fn undone_by_default(help: &str, template: &str) -> Option<&'static str> {
     const EMPTY: &[(&str, &str)] = &[("maxSurge", "0"), ("maxUnavailable", "0"), ("minAvailable", "null")];
@@ -261,4 +290,18 @@ fn follows(text: &str, item: Span, place: Span) -> bool {
     let Some(between) = text.get(item.start as usize..place.start as usize) else { return false };
     let begins_item = |line: &str| line.trim_start().starts_with("- ") && indentation(line) < column;
     !between.lines().skip(1).any(begins_item)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::source::SourceId;
+
+    #[test]
+    fn only_a_key_for_the_whole_strategy_is_named() {
+        let key = |template| key_of_strategy(template, Span::new(SourceId(0), 0, 1));
+        assert_eq!(key("spec:\n  strategy: {{- toYaml .Values.db.update | nindent 4 }}"), Some("db.update"));
+        assert_eq!(key("{{- with .Values.update }}\n  strategy:\n    {{- toYaml . | nindent 4 }}"), Some("update"));
+        assert_eq!(key("spec:\n  strategy:\n    type: {{ .Values.update }}"), None);
+    }
 }
