@@ -110,10 +110,20 @@ pub(super) fn slices_gpus(text: &str) -> bool {
 pub(super) fn of_metadata<'d>(document: &'d str, key: &str) -> Option<&'d str> {
     static METADATA: LazyLock<Finder<'_>> = LazyLock::new(|| Finder::new("\nmetadata:"));
     let begins = if document.starts_with("metadata:") { 0 } else { METADATA.find(document.as_bytes())? + 1 };
-    let metadata = document.get(begins..)?.lines().skip(1);
+    let mut metadata = document.get(begins..)?.lines();
+    if let Some(flow) = metadata.next()?.strip_prefix("metadata: {") {
+        return flow
+            .split(['{', '}'])
+            .next()
+            .filter(|_| !flow.contains("{{") && !flow.contains('$'))?
+            .split(',')
+            .find_map(|it| plain_value(it.trim(), key));
+    }
     // The least indented ones are its own, and what is in labels has a name, too.
-    let mut own = metadata.take_while(|line| line.starts_with([' ', '{']) || line.is_empty());
-    own.find_map(|line| plain_value(line.strip_prefix("  ")?, key))
+    let mut own = metadata.take_while(|line| line.starts_with([' ', '{', '#']) || line.is_empty());
+    let first = own.clone().find(|line| line.trim_start().starts_with(char::is_alphabetic))?;
+    let margin = first.strip_suffix(first.trim_start())?;
+    own.find_map(|line| plain_value(line.strip_prefix(margin)?, key))
 }
 
 /// The same for its `spec`, however far that is indented.
@@ -307,5 +317,14 @@ mod tests {
         for text in ["a: b {{ x }}", "\"legend\": \"Used: {{ x }}\"", "a: \"{{ x }}\""] {
             assert!(!has_template_node(text), "{text}");
         }
+    }
+
+    #[test]
+    fn a_name_is_found_however_metadata_is_laid_out() {
+        let name = |document| super::of_metadata(document, "name:");
+        assert_eq!(name("metadata: {namespace: shop, name: till}"), Some("till"));
+        assert_eq!(name("metadata:\n# ours\n    labels:\n        name: shop\n    name: till\n"), Some("till"));
+        assert_eq!(name("metadata: {labels: {app: web, name: shop}}"), None);
+        assert_eq!(name("metadata: {name: till-{{ .Values.zone }}}"), None);
     }
 }
