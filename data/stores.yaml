@@ -4,6 +4,9 @@
 # name        as messages call it
 # images      last parts of image names; with a slash, the last two
 # servers     the programs; where a manifest writes a command, one of them or the image's own start script is in it
+# runs_args   whether the official image runs the program that its first argument names, in place of the server
+#             Source: docker-library/official-images, `README.md`, "Consistency"
+# roles       a variable that lists what a member does: one that neither holds data nor leads keeps nothing
 # folders     where the images keep their data: a volume is mounted there, above or below
 # port        where it listens, if that and a volume in one of these folders tell it under any name of its image
 # bitnami     those of them that Bitnami's images use, where these use no others. Only Bitnami's have folders in `/bitnami`.
@@ -29,6 +32,7 @@
 - name: PostgreSQL
   images: [postgres, postgresql, postgis, timescaledb, timescaledb-ha, pgvector, postgresql-repmgr]
   servers: [postgres, postmaster, pg_ctl, run-postgresql]
+  runs_args: true
   port: 5432
   folders: [/var/lib/postgresql, /var/lib/pgsql, /bitnami/postgresql, /home/postgres/pgdata]
   bitnami: [/bitnami/postgresql]
@@ -41,6 +45,7 @@
 - name: MySQL
   images: [mysql, mysql-server, percona, percona-server]
   servers: [mysqld, mysqld_safe, run-mysqld]
+  runs_args: true
   port: 3306
   folders: [/var/lib/mysql, /bitnami/mysql]
   bitnami: [/bitnami/mysql]
@@ -59,6 +64,7 @@
 - name: MariaDB
   images: [mariadb]
   servers: [mariadbd, mariadbd-safe, mysqld, mysqld_safe, run-mysqld]
+  runs_args: true
   folders: [/var/lib/mysql, /bitnami/mariadb]
   bitnami: [/bitnami/mariadb]
   flags: [--datadir]
@@ -69,6 +75,7 @@
 - name: MongoDB
   images: [mongo, mongodb, mongodb-community-server, mongodb-enterprise-server, percona-server-mongodb]
   servers: [mongod]
+  runs_args: true
   port: 27017
   folders: [/data/db, /bitnami/mongodb]
   bitnami: [/bitnami/mongodb]
@@ -97,6 +104,7 @@
 - name: Redis
   images: [redis, valkey, redis-stack, redis-stack-server]
   servers: [redis-server, valkey-server]
+  runs_args: true
   folders: [/data, /bitnami/redis, /bitnami/valkey]
   bitnami: [/bitnami/redis, /bitnami/valkey]
   flags: [--dir]
@@ -106,6 +114,7 @@
 
 - name: Elasticsearch
   images: [elasticsearch]
+  roles: node.roles
   without: ["node.roles=[]", "node.master=false node.data=false"]
   servers: [elasticsearch]
   folders: [/usr/share/elasticsearch/data, /bitnami/elasticsearch]
@@ -115,6 +124,7 @@
 
 - name: OpenSearch
   images: [opensearch]
+  roles: node.roles
   without: ["node.roles=[]", "node.master=false node.data=false"]
   servers: [opensearch]
   folders: [/usr/share/opensearch/data, /bitnami/opensearch]
@@ -192,6 +202,7 @@
 - name: RabbitMQ
   images: [rabbitmq, rabbitmq-server]
   servers: [rabbitmq-server]
+  runs_args: true
   folders: [/var/lib/rabbitmq, /bitnami/rabbitmq]
   variables: [RABBITMQ_MNESIA_DIR, RABBITMQ_MNESIA_BASE]
   by_host: [RABBITMQ_NODENAME, RABBITMQ_MNESIA_DIR, NODENAME, MNESIA_DIR, HOSTNAME]
@@ -253,6 +264,7 @@
 - name: Cassandra
   images: [cassandra]
   servers: [cassandra]
+  runs_args: true
   folders: [/var/lib/cassandra, /bitnami/cassandra]
   bitnami: [/bitnami/cassandra]
   without: [cqlsh, nodetool]

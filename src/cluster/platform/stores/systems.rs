@@ -19,6 +19,9 @@ pub(super) struct System {
     pub(super) name: String,
     pub(super) images: Vec<String>,
     servers: Vec<String>,
+    #[serde(default)]
+    runs_args: bool,
+    roles: Option<String>,
     pub(super) folders: Vec<String>,
     #[serde(default)]
     port: Option<i64>,
@@ -88,6 +91,27 @@ impl OwnVolume {
 }
 
 impl System {
+    /// Whether the arguments of the official image begin with a program, and neither with an option nor a file of settings.
+    fn is_given_program(&self, container: ContainerRef<'_>) -> bool {
+        let is_program = |word: &str| {
+            word.starts_with(|c: char| c.is_ascii_lowercase() || c == '/') && !word.contains(['.', ' ', '='])
+        };
+        let is_official = |image: Image<'_>| self.images.iter().any(|name| image.is_official(name));
+        self.runs_args
+            && container.words().next().flatten().is_some_and(is_program)
+            && container.words().all(|word| word.is_some())
+            && container.image().map(Image::parse).is_some_and(is_official)
+    }
+
+    /// Whether a member has roles, and none for which it keeps anything.
+    fn only_passes_on(&self, container: ContainerRef<'_>) -> bool {
+        const IDLE: &[&str] = &["", "ingest", "ml", "remote_cluster_client", "transform"];
+        let entry = self.roles.as_ref().and_then(|name| container.env.iter().rfind(|it| it.name == *name));
+        entry.and_then(|it| it.value.as_deref()).is_some_and(|roles| {
+            !roles.is_empty() && roles.split(['[', ']', ',', ' ', '"']).all(|role| IDLE.contains(&role))
+        })
+    }
+
     /// Whether the official image calls its folder after the pod, as nothing gives the server or its host a name.
     pub(super) fn goes_by_pod(&self, container: ContainerRef<'_>) -> bool {
         let spec = container.workload.template.as_ref().map(|template| &template.spec);
@@ -187,7 +211,7 @@ pub(super) fn system_of(container: ContainerRef<'_>) -> Option<&'static System> 
         .next()
         .flatten()
         .is_some_and(|it| it.starts_with('/') && it.rsplit('.').next() == Some("sh"));
-    let is_started = container.container.command.is_none() && !has_script
+    let is_started = container.container.command.is_none() && !has_script && !system.is_given_program(container)
         || is_among(&|word| START_SCRIPTS.contains(&word) || system.servers.iter().any(|known| known == word));
     let is_other = is_among(&|word| {
         system.without.iter().any(|known| known == word || Some(known.as_str()) == word.split('=').next())
@@ -196,7 +220,7 @@ pub(super) fn system_of(container: ContainerRef<'_>) -> Option<&'static System> 
         container.env.iter().any(|it| it.name == name && it.value.as_deref() == Some(value))
     };
     let are_set = |known: &String| known.split(' ').all(|variable| variable.split_once('=').is_some_and(is_set));
-    let is_other = is_other || system.without.iter().any(are_set);
+    let is_other = is_other || system.without.iter().any(are_set) || system.only_passes_on(container);
     // An operator may be called after what it looks after.
     let knows_elections = is_among(&|word| election_by_flag(word).is_some());
     (is_started && !is_other && !knows_elections).then_some(system)
