@@ -19,6 +19,11 @@ fn says_so(line: &str) -> bool {
     let said = match words.as_slice() {
         ["this", "project" | "repo" | "repository", "is", rest @ ..]
         | ["this", "project" | "repo" | "repository", "has", "been", rest @ ..] => rest,
+        ["this", "repo" | "repository", "contains" | "holds", .., "that", "are", "no", "longer", "maintained"]
+            if !words.contains(&"some") =>
+        {
+            return true;
+        }
         all if line.starts_with('#') => all,
         _ => return false,
     };
@@ -34,6 +39,8 @@ mod tests {
             ("# [Archived] Charts of the shop", true),
             ("> **This repository has been retired**, see the new one.", true),
             ("This project is no longer maintained by its first authors.", false),
+            ("This repository holds charts that are no longer maintained.", true),
+            ("This repository holds some charts that are no longer maintained.", false),
             ("This repository is archived nightly.", false),
             ("# Search of archived mail", false),
             ("- [Archived](#archived)", false),

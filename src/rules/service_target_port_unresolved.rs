@@ -117,6 +117,9 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
                 finding =
                     finding.severity(Severity::Info).help("remove the port: all routes ask for others").repair(None);
             }
+            if !is_quoted_number(name) && cluster.is_before_workers(service) {
+                finding = finding.severity(Severity::Info).help("remove the Service, unless its workers listen");
+            }
             if !is_quoted_number(name) && is_second {
                 let how = "; apply that on the server side, or kubectl changes the other port of this number";
                 finding.help.iter_mut().for_each(|help| help.push_str(how));

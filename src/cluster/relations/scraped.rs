@@ -3,6 +3,7 @@
 use memchr::memmem::Finder;
 
 use super::select::{Match, matches};
+use crate::cluster::platform::workers::{is_called_a_worker, only_fetches};
 use crate::cluster::{Cluster, ContainerRef, Of, WorkloadRef};
 use crate::model::{Body, Object, PortRef, Selector, Service, ServiceMonitor, ServicePort};
 
@@ -75,6 +76,15 @@ impl Cluster<'_> {
             && self.is_inside(service)
             && behind.peek().is_some()
             && behind.all(says_nothing)
+            && !self.is_called(service)
+    }
+
+    /// Whether a Service is called after workers that answer no requests, has no other pods, and no client in sight.
+    pub fn is_before_workers(&self, service: Of<'_, Service>) -> bool {
+        is_called_a_worker(service.object.name())
+            && self.is_inside(service)
+            && self.workloads_of_service(service).flat_map(|it| self.containers(it)).all(only_fetches)
+            && self.monitors_of(service).next().is_none()
             && !self.is_called(service)
     }
 

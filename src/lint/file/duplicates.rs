@@ -233,6 +233,8 @@ fn idle([first, last]: [Node<'_>; 2], effort: &mut usize) -> Option<&'static str
         Some("with the same value")
     } else if is_list_of_ports() {
         Some("and the first one only says where the container listens")
+    } else if first.items().len() > 0 && first.items().all(is_port_without_number) {
+        Some("and the first one has no number")
     } else if is_empty {
         Some("and is empty the first time")
     } else {
@@ -243,6 +245,11 @@ fn idle([first, last]: [Node<'_>; 2], effort: &mut usize) -> Option<&'static str
 /// Whether an item is a port of a container that nothing can refer to: it listens there whatever is written.
 fn is_unnamed_port(item: Node<'_>) -> bool {
     item.get("containerPort").is_some() && ["name", "hostPort"].iter().all(|key| item.get(key).is_none())
+}
+
+/// Whether an item is a port that could not work, as a template prints it for a value that is gone.
+fn is_port_without_number(item: Node<'_>) -> bool {
+    ["port", "containerPort"].iter().filter_map(|key| item.get(key)).any(|it| it.value.value() == Value::Null)
 }
 
 /// Whether a value has all that is in another one, or is the same: fields in any order, items in theirs.
