@@ -61,6 +61,16 @@ impl Quorum {
 }
 
 impl Cluster<'_> {
+    /// Whether several Kafka brokers refuse writes as soon as one of them is away.
+    /// Source: <https://kafka.apache.org/documentation/#brokerconfigs_min.insync.replicas>
+    pub(in crate::cluster) fn writes_to_all(&self, workload: WorkloadRef<'_>) -> bool {
+        const LEAST: &[&str] = &["KAFKA_MIN_INSYNC_REPLICAS", "KAFKA_CFG_MIN_INSYNC_REPLICAS"];
+        let Some(brokers) = self.replicas_of(workload).lowest.filter(|pods| *pods > 1) else { return false };
+        let variables = self.containers(workload).flat_map(|it| self.written_variables(it));
+        let mut least = variables.filter(|it| LEAST.contains(&it.name)).filter_map(|it| it.text?.parse::<i64>().ok());
+        workload.is_stateful() && least.any(|it| it == brokers) && !self.has_running_peer(workload)
+    }
+
     /// The group that a workload's pods are the voting members of; `None` when they do not vote for all that is known,
     /// when there is but one, or when their number is not known. An autoscaler starts its minimum at least.
     pub fn quorum_of(&self, workload: WorkloadRef<'_>) -> Option<Quorum> {
@@ -185,11 +195,13 @@ impl Cluster<'_> {
 }
 
 impl WorkloadRef<'_> {
-    /// Whether it is called as a member that votes, and keeps no data.
+    /// Whether it is called or set up as a member that votes, and keeps no data.
     pub(in crate::cluster) fn is_arbiter(&self) -> bool {
-        ["arbiter", "arbitrator", "garbd", "tiebreaker", "witness"]
-            .iter()
-            .any(|part| has_part(self.object.name(), part))
+        let mut variables = self.template.iter().flat_map(|it| &it.spec.containers).flat_map(|it| &it.env);
+        variables.any(|it| it.name == "MONGODB_REPLICA_SET_MODE" && it.value.as_deref() == Some("arbiter"))
+            || ["arbiter", "arbitrator", "garbd", "tiebreaker", "witness"]
+                .iter()
+                .any(|part| has_part(self.object.name(), part))
     }
 }
 

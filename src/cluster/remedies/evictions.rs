@@ -35,6 +35,12 @@ impl Cluster<'_> {
             return advice;
         }
         let only = if let [only] = numbers.matched.as_slice() { Some(only) } else { None };
+        if self.workloads_of_budget(budget).any(|it| self.writes_to_all(it)) {
+            return format!(
+                "keep more copies than `min.insync.replicas` asks for, then write `maxUnavailable: 1`{}: so far `acks=all` needs every broker",
+                self.without_minimum(budget)
+            );
+        }
         if let Some(only) = only.filter(|_| self.guards_all_that_vote(budget)) {
             return format!(
                 "give {} a third member, then write `maxUnavailable: 1`{}: of two, none may go",
@@ -95,7 +101,8 @@ impl Cluster<'_> {
 
     /// Whether a budget guards a group that stops when any of its members goes.
     pub fn guards_all_that_vote(&self, budget: Of<'_, Budget>) -> bool {
-        self.workloads_of_budget(budget).any(|it| self.quorum_of(it).is_some_and(|quorum| quorum.needs_all()))
+        self.workloads_of_budget(budget)
+            .any(|it| self.quorum_of(it).is_some_and(|quorum| quorum.needs_all()) || self.writes_to_all(it))
     }
 
     /// Whether all that a budget guards is one pod with data: all that needs them is out while it moves.
