@@ -1,6 +1,6 @@
 use crate::cluster::{Cluster, Feature, Of, Rejection, WorkloadRef, ZeroRejection, select_new};
 use crate::finding::{Finding, Severity};
-use crate::model::{Actions, Autoscaler, Spanned};
+use crate::model::{Actions, Autoscaler, Spanned, thousandths};
 use crate::words::OF_THE_PODS;
 
 pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
@@ -195,7 +195,10 @@ fn finding(cluster: &Cluster, workload: WorkloadRef<'_>, rejection: &Rejection<'
         )
         .label("above the limit")
         .because(limit.place(), "the limit")
-        .help(format!("raise the limit, or request no more than `{}` if that is enough", limit.value)),
+        .help(match limit.split_once(": ").and_then(|(_, amount)| thousandths(amount)) {
+            Some(0) => "raise the limit, or remove it".to_owned(),
+            _ => format!("raise the limit, or request no more than `{}` if that is enough", limit.value),
+        }),
         Rejection::RestartPolicy(policy, due) => {
             Finding::at(policy.place(), format!("{refused}: its pods may not have `restartPolicy: {}`", policy.value))
                 .label(if due.eq_ignore_ascii_case(&policy.value) {

@@ -78,7 +78,7 @@ const HAND_OVER: &str = "remove `replicas`, once another field manager owns it: 
 
 /// Argo CD then writes the number that is in the cluster, so that the line may stay.
 const LEAVE: &str = "have Argo CD leave the number: `/spec/replicas` in `ignoreDifferences`, and \
-                     `RespectIgnoreDifferences=true` in `syncOptions`";
+                     `RespectIgnoreDifferences=true` in `syncOptions`, after which no sync writes anything that is ignored";
 const IGNORE: &str =
     "have Argo CD leave the number: add `/spec/replicas` to `ignoreDifferences`, which its syncs respect";
 const RESPECT: &str = "have Argo CD ignore `replicas` when it syncs, as it does when it compares: add \

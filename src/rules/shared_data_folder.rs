@@ -33,9 +33,10 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
             store.is_on_disk() || obstacles.iter().any(|obstacle| matches!(obstacle.need, Need::Claim(_)));
         let stops_first = cluster.rollouts_of(workload).all(|numbers| numbers.unavailable >= numbers.replicas);
         let is_gap = pods == 1 && !has_to_move && !store.is_on_node() && cluster.takes_over(store);
+        let is_held = |need| matches!(need, Need::Claim(held) if cluster.doubt_about(workload, held).is_none());
         let harm = if has_to_move && stops_first {
             "on the same node both use one data folder until the first has stopped"
-        } else if has_to_move {
+        } else if store.is_on_disk() || obstacles.iter().any(|it| is_held(it.need)) {
             "on another node it waits for the volume and the update never ends, on the same node both use one data folder"
         } else if store.is_on_node() {
             "on the same node both use one data folder, on another node it begins with an empty one"
