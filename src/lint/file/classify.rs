@@ -111,13 +111,9 @@ pub(super) fn of_metadata<'d>(document: &'d str, key: &str) -> Option<&'d str> {
     static METADATA: LazyLock<Finder<'_>> = LazyLock::new(|| Finder::new("\nmetadata:"));
     let begins = if document.starts_with("metadata:") { 0 } else { METADATA.find(document.as_bytes())? + 1 };
     let mut metadata = document.get(begins..)?.lines();
-    if let Some(flow) = metadata.next()?.strip_prefix("metadata: {") {
-        return flow
-            .split(['{', '}'])
-            .next()
-            .filter(|_| !flow.contains("{{") && !flow.contains('$'))?
-            .split(',')
-            .find_map(|it| plain_value(it.trim(), key));
+    if let Some(flow) = metadata.next()?.strip_prefix("metadata: {").filter(|it| !it.starts_with('{')) {
+        let own = flow.split(['{', '}']).next().filter(|_| !flow.contains("{{") && !flow.contains('$'))?;
+        return own.split(',').find_map(|it| plain_value(it.trim(), key));
     }
     // The least indented ones are its own, and what is in labels has a name, too.
     let mut own = metadata.take_while(|line| line.starts_with([' ', '{', '#']) || line.is_empty());
