@@ -74,7 +74,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
                 // A port without a name is as likely to be the one.
                 let has_nameless = cluster.has_nameless_port(workload, protocol);
                 let candidates = if has_nameless && candidates.len() == 1 { &[] } else { candidates.as_slice() };
-                let is_unfit = matches!(candidates, [only] if cluster.is_for_something_else(service, name, only));
+                let is_unfit = candidates.iter().all(|it| cluster.is_for_something_else(service, name, it));
                 Finding::at(
                     place,
                     format!(
@@ -137,6 +137,8 @@ fn repair(value: Span, candidates: &[&ContainerPort]) -> Option<Repair> {
 }
 
 fn help(name: &str, candidates: &[&ContainerPort], is_unfit: bool, is_only: bool, declares_none: bool) -> String {
+    // The API server takes none without a port.
+    let removal = if is_only { "remove the Service" } else { "remove this one from the Service" };
     match candidates {
         [] if declares_none => {
             format!(
@@ -147,11 +149,12 @@ fn help(name: &str, candidates: &[&ContainerPort], is_unfit: bool, is_only: bool
         [only] => {
             let only = only.name.known().map_or("", String::as_str);
             if is_unfit {
-                // The API server takes none without a port.
-                let removal = if is_only { "remove the Service" } else { "remove this one from the Service" };
                 return format!("give the container a port `{name}`, or {removal}: `{only}` is for something else");
             }
             format!("write `targetPort: {only}`, or the port's number")
+        }
+        _ if is_unfit => {
+            format!("give the container a port `{name}`, or {removal}: its named ones are for something else")
         }
         _ => "write the name or the number of one of the ports".to_owned(),
     }

@@ -21,8 +21,12 @@ impl Cluster<'_> {
         };
         let says =
             |key, word| object.metadata.annotations.value(key).is_some_and(|it| it.to_ascii_lowercase().contains(word));
+        // Who has only forgotten the selector has labels.
+        let is_bare =
+            matches!(&object.body, Body::Workload(it) if it.template.iter().all(|pod| pod.labels.block.is_none()));
         lacks
             && (self.purposes.is_called_patch(object.span)
+                || is_bare && self.purposes.is_called_sample(object.span)
                 || says("kustomize.toolkit.fluxcd.io/ssa", "merge")
                 || says("argocd.argoproj.io/sync-options", "validate=false"))
     }

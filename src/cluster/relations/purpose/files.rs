@@ -27,6 +27,32 @@ pub(crate) struct Purposes {
     for_users: BTreeSet<u32>,
     /// Those of files that are called a patch.
     patches: BTreeSet<u32>,
+    /// Those of files that are called a sample, or a piece of something.
+    samples: BTreeSet<u32>,
+}
+
+/// What files are called that may show only the lines in question.
+const SAMPLES: &[&str] = &["example", "examples", "excerpt", "fragment", "sample", "samples", "snippet", "snippets"];
+
+/// What the name of a file says.
+#[derive(Copy, Clone)]
+struct Name {
+    purpose: Purpose,
+    is_production: bool,
+    is_patch: bool,
+    is_sample: bool,
+}
+
+impl Name {
+    fn of(file: &str) -> Self {
+        let words = || file.split(['-', '_', '.']);
+        Self {
+            purpose: Purpose::of_name(file),
+            is_production: names_production(file),
+            is_patch: words().any(|word| word == "patch"),
+            is_sample: words().any(|word| SAMPLES.iter().any(|it| word.eq_ignore_ascii_case(it))),
+        }
+    }
 }
 
 impl Purposes {
@@ -36,11 +62,11 @@ impl Purposes {
         let nowhere = Arc::clone(&last.0);
         // Projects call many folders alike, and many files.
         let mut known: HashMap<&str, Purpose> = HashMap::default();
-        let mut names: HashMap<&str, (Purpose, bool, bool)> = HashMap::default();
+        let mut names: HashMap<&str, Name> = HashMap::default();
         let mut files: Vec<(Purpose, Arc<str>)> = Vec::new();
         let mut releases = Releases::default();
         let (mut parts_of_course, mut for_users) = (BTreeSet::new(), BTreeSet::new());
-        let mut patches = BTreeSet::new();
+        let (mut patches, mut samples) = (BTreeSet::new(), BTreeSet::new());
         let mut projects: Vec<&str> = Vec::new();
         for (id, source) in (0..).zip(sources.iter()) {
             let project = source.map(|source| source.location().get(..source.project).unwrap_or(""));
@@ -58,21 +84,18 @@ impl Purposes {
                     parts_of_course.insert(first);
                 }
             }
-            let (by_name, is_of_users, is_patch) = *names.entry(file).or_insert_with(|| {
-                (
-                    Purpose::of_name(file),
-                    names_production(file),
-                    file.split(['-', '_', '.']).any(|word| word == "patch"),
-                )
-            });
-            if is_of_users {
+            let name = *names.entry(file).or_insert_with(|| Name::of(file));
+            if name.is_production {
                 for_users.insert(id);
             }
-            if is_patch {
+            if name.is_patch {
                 patches.insert(id);
             }
+            if name.is_sample {
+                samples.insert(id);
+            }
             let kept = source.map_or(Purpose::Use, |source| Purpose::of_copy(source.within_project()));
-            files.push((last.1.max(by_name).max(kept), Arc::clone(&last.0)));
+            files.push((last.1.max(name.purpose).max(kept), Arc::clone(&last.0)));
             releases.add(files.len() - 1, source.map_or("", Source::within_project));
         }
         for id in releases.older() {
@@ -80,7 +103,7 @@ impl Purposes {
         }
         let teaches = |project: &&str| teaches(project.rsplit('/').next().unwrap_or(project));
         let is_course = parts_of_course.len() >= SEVERAL || !projects.is_empty() && projects.iter().all(teaches);
-        Self { files, tests_included: false, is_course, for_users, patches }
+        Self { files, tests_included: false, is_course, for_users, patches, samples }
     }
 
     /// Takes over what is known about the project as a whole.
@@ -128,6 +151,11 @@ impl Purposes {
     /// Whether the file of a place is called a patch.
     pub(in crate::cluster) fn is_called_patch(&self, place: Span) -> bool {
         self.patches.contains(&place.source.0)
+    }
+
+    /// Whether it is called a sample, or a piece of something.
+    pub(in crate::cluster) fn is_called_sample(&self, place: Span) -> bool {
+        self.samples.contains(&place.source.0)
     }
 
     /// Whether what is written in one place says something about what is written in another one.
