@@ -7,6 +7,7 @@ mod pod;
 mod postgres;
 mod probe;
 mod quota;
+mod resources;
 mod scaling;
 mod selector;
 mod service;

@@ -237,7 +237,7 @@ impl Cluster<'_> {
                 mount.volume.as_ref().and_then(volume_of).is_some_and(|volume| volume.storage == Storage::Files);
             !files && folders().any(|folder| is_within(folder, &mount.path) || may_hold_data(&mount.path, folder))
         });
-        let official = image.filter(|image| system.images.iter().any(|name| image.is_official(name)));
+        let official = image.filter(|image| system.is_official(image));
         let own = official.zip(system.own_volume.as_ref());
         let covered =
             |path: &str| own.filter(|(image, own)| own.hides(path, image)).map(|(_, own)| own.folder.as_str());

@@ -228,12 +228,12 @@ fn idle([first, last]: [Node<'_>; 2], effort: &mut usize) -> Option<&'static str
         Value::Sequence => first.items().len() == 0,
         _ => false,
     };
-    let is_list_of_ports = || first.items().len() > 0 && first.items().all(is_unnamed_port);
+    let is_list_of = |is_such: fn(Node<'_>) -> bool| first.items().len() > 0 && first.items().all(is_such);
     if has(last, first, true, effort) {
         Some("with the same value")
-    } else if is_list_of_ports() {
+    } else if is_list_of(is_unnamed_port) {
         Some("and the first one only says where the container listens")
-    } else if first.items().len() > 0 && first.items().all(is_port_without_number) {
+    } else if is_list_of(is_port_without_number) {
         Some("and the first one has no number")
     } else if is_empty {
         Some("and is empty the first time")

@@ -1,8 +1,9 @@
 //! Pod templates and containers.
 
 use super::probe::{is, lifecycle_of, probe_of};
+use super::resources::{devices, has_unknown_amount, limits, overrun, requests};
 use super::selector::{requirements, selector};
-use crate::model::decode::{At, Fields, Reader, quantity};
+use crate::model::decode::{At, Fields, Reader};
 use crate::model::fields::{
     AFFINITY, CAPABILITIES, CONTAINER, CONTAINER_PORT, CUSTOM, EMPTY_DIR, ENV_SOURCE, ENV_VAR, LOCAL_REFERENCE,
     NODE_AFFINITY, NODE_SELECTOR, NODE_TERM, OBJECT_META, POD_AFFINITY, POD_AFFINITY_TERM, POD_OS,
@@ -12,9 +13,9 @@ use crate::model::fields::{
 use crate::model::selector::Expression;
 use crate::model::{
     Affinity, Claim, ConfigVolume, Container, ContainerPort, EnvSource, EnvVar, Field, Labels, Mount, PodSpec,
-    PodTemplate, Request, Selector, Spanned, SpreadConstraint, Storage, Term, Toleration, Volume, placeholder,
+    PodTemplate, Selector, Spanned, SpreadConstraint, Storage, Term, Toleration, Volume, placeholder,
 };
-use crate::yaml::{Entry, Node, Value};
+use crate::yaml::{Node, Value};
 
 const REQUIRED: &str = "requiredDuringSchedulingIgnoredDuringExecution";
 const PREFERRED: &str = "preferredDuringSchedulingIgnoredDuringExecution";
@@ -156,60 +157,6 @@ fn toleration(fields: &Fields<'_, '_>) -> Toleration {
     };
     let any_value = word("operator") == "Exists";
     Toleration { key: word("key"), any_value, value: word("value"), effect: word("effect") }
-}
-
-/// A limit without a request is one. Source: kubernetes `pkg/apis/core/v1/defaults.go`, `SetDefaults_Pod`.
-fn requests(resources: &Fields<'_, '_>) -> Vec<Request> {
-    let [requests, limits] = ["requests", "limits"].map(|name| resources.get(name).map(|at| at.node));
-    let mut found = Vec::new();
-    for (amounts, above) in [(requests, None), (limits, requests)] {
-        for entry in amounts.iter().flat_map(|it| it.entries()) {
-            let thousandths = resources.reader().quantity(At::entry(&entry));
-            let counts = above.is_none_or(|it| it.get(entry.key).is_none() && !matches!(it.value(), Value::Str(_)));
-            found.extend(
-                thousandths.filter(|_| counts).map(|thousandths| Request { resource: entry.key.into(), thousandths }),
-            );
-        }
-    }
-    found
-}
-
-fn limits(resources: &Fields<'_, '_>) -> Vec<Request> {
-    let entries = resources.get("limits").into_iter().flat_map(|at| at.node.entries());
-    entries.filter_map(|it| Some(Request { resource: it.key.into(), thousandths: quantity(it.value)? })).collect()
-}
-
-fn has_unknown_amount(resources: Node<'_>) -> bool {
-    let is_open = |node: Node<'_>| !matches!(node.value(), Value::Mapping | Value::Null);
-    is_open(resources)
-        || resources.entries().any(|it| is_open(it.value) || it.value.entries().any(|it| quantity(it.value).is_none()))
-}
-
-fn overrun(resources: &Fields<'_, '_>) -> Option<Box<[Spanned<String>; 2]>> {
-    let (requests, limits) = (resources.get("requests")?, resources.get("limits")?);
-    let written = |entry: &Entry<'_>| {
-        let value = entry.value.text().trim_matches(['"', '\'']);
-        At::entry(entry).spanned(format!("{}: {value}", entry.key))
-    };
-    requests.node.entries().find_map(|request| {
-        let limit = limits.node.get(request.key)?;
-        let is_above = quantity(request.value)? > quantity(limit.value)?;
-        is_above.then(|| Box::new([written(&request), written(&limit)]))
-    })
-}
-
-/// Source: kubernetes `pkg/apis/core/v1/helper/helpers.go`, `IsExtendedResourceName`.
-fn devices(resources: &Fields<'_, '_>) -> Vec<Spanned<String>> {
-    let amounts = ["limits", "requests"].into_iter().filter_map(|name| resources.get(name));
-    let mut devices: Vec<Spanned<String>> = Vec::new();
-    for entry in amounts.flat_map(|at| at.node.entries()) {
-        let extended = entry.key.contains('/') && !entry.key.contains("kubernetes.io/");
-        let none = matches!(entry.value.value(), Value::Int(0) | Value::Null | Value::Str("0"));
-        if extended && !none && !devices.iter().any(|known| known.value == entry.key) {
-            devices.push(At::entry(&entry).spanned(entry.key.to_owned()));
-        }
-    }
-    devices
 }
 
 fn device_claim(at: At<'_>) -> Option<Spanned<String>> {

@@ -91,16 +91,20 @@ impl OwnVolume {
 }
 
 impl System {
+    /// Whether an image is its official one.
+    pub(super) fn is_official(&self, image: &Image<'_>) -> bool {
+        self.images.iter().any(|name| image.is_official(name))
+    }
+
     /// Whether the arguments of the official image begin with a program, and neither with an option nor a file of settings.
     fn is_given_program(&self, container: ContainerRef<'_>) -> bool {
         let is_program = |word: &str| {
             word.starts_with(|c: char| c.is_ascii_lowercase() || c == '/') && !word.contains(['.', ' ', '='])
         };
-        let is_official = |image: Image<'_>| self.images.iter().any(|name| image.is_official(name));
         self.runs_args
             && container.words().next().flatten().is_some_and(is_program)
             && container.words().all(|word| word.is_some())
-            && container.image().map(Image::parse).is_some_and(is_official)
+            && container.image().is_some_and(|image| self.is_official(&Image::parse(image)))
     }
 
     /// Whether a member has roles, and none for which it keeps anything.
@@ -138,8 +142,7 @@ impl System {
             let named = self.bitnami.iter().find(|home| home.ends_with(image.name));
             return named.or(self.bitnami.first()).map(String::as_str);
         }
-        let is_own = self.images.iter().any(|name| image.is_official(name))
-            || self.made_by.iter().any(|end| image.last(2) == end);
+        let is_own = self.is_official(image) || self.made_by.iter().any(|end| image.last(2) == end);
         let own_volume = self.own_volume.as_ref().filter(|own| own.is_in(image)).map(|own| &own.folder);
         let usual = match (self.folders.as_slice(), image.version().first()) {
             // Each major version has a folder of its own: `influxdb`, `influxdb2`.
