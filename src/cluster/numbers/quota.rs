@@ -48,15 +48,20 @@ pub(in crate::cluster) type Lacks = HashMap<u32, Vec<Lack>>;
 /// A workload as a quota counts it.
 struct Taker<'c> {
     workload: WorkloadRef<'c>,
-    requests: BTreeMap<&'c str, i64>,
-    limits: BTreeMap<&'c str, i64>,
-    /// The LimitRange that has added to these.
-    range: Option<Span>,
+    own: Amounts<'c>,
+    /// The LimitRange of its namespace, and what the defaults there make of that.
+    defaulted: Option<(Span, Amounts<'c>)>,
     pods: i64,
     /// As many, or what `replicas` says if that is more.
     written: i64,
     /// How many more have to be there before an update stops one.
     ahead: i64,
+}
+
+/// What one pod asks for.
+struct Amounts<'c> {
+    requests: BTreeMap<&'c str, i64>,
+    limits: BTreeMap<&'c str, i64>,
 }
 
 impl Cluster<'_> {
@@ -145,10 +150,10 @@ impl Cluster<'_> {
         let ahead = if self.strategy_of(workload).keeps_old_pods() { surge } else { surge.min(1) };
         let spec = &self.template_of(workload)?.spec;
         let written = pods.max(replicas.declared.unwrap_or(0));
-        let requests = pod_requests(spec, range.map_or(&[], |it| &it.body.requests));
-        let limits = pod_limits(spec, range.map_or(&[], |it| &it.body.limits));
-        let range = range.filter(|_| requests != pod_requests(spec, &[]) || limits != pod_limits(spec, &[]));
-        Some(Taker { workload, requests, limits, range: range.map(|it| it.object.title()), pods, written, ahead })
+        let with =
+            |requests, limits| Amounts { requests: pod_requests(spec, requests), limits: pod_limits(spec, limits) };
+        let defaulted = range.map(|it| (it.object.title(), with(&it.body.requests, &it.body.limits)));
+        Some(Taker { workload, own: with(&[], &[]), defaulted, pods, written, ahead })
     }
 }
 
@@ -170,7 +175,7 @@ fn is_rival(one: Of<'_, Quota>, other: Of<'_, Quota>) -> bool {
 fn count(quota: Of<'_, Quota>, takers: &[&Taker<'_>], lacks: &mut Lacks) {
     // A quota of 0 switches a namespace off.
     for (name, hard) in quota.hard.iter().filter(|(_, hard)| hard.value > 0) {
-        let shares: Vec<(&Taker<'_>, i64)> = takers.iter().filter_map(|it| Some((*it, share(name, it)?))).collect();
+        let shares: Vec<(&Taker<'_>, i64)> = takers.iter().filter_map(|it| Some((*it, it.share(name)?))).collect();
         let taken = || shares.iter().map(|(it, share)| (it.workload, share.saturating_mul(it.pods)));
         let Some((largest, _)) = taken().max_by_key(|(_, amount)| *amount) else { continue };
         let used = taken().map(|(_, amount)| amount).fold(0, i64::saturating_add);
@@ -178,7 +183,7 @@ fn count(quota: Of<'_, Quota>, takers: &[&Taker<'_>], lacks: &mut Lacks) {
         let in_file = taken().filter(|(it, _)| it.object.span.source == quota.object.span.source);
         let surely = in_file.map(|(_, amount)| amount).fold(0, i64::saturating_add);
         let needs = || shares.iter().map(|(it, share)| (it.workload.id, share.saturating_mul(it.ahead)));
-        let range = shares.iter().find_map(|(it, _)| it.range);
+        let range = shares.iter().find_map(|(it, _)| it.range_for(name));
         let of_quota = needs().map(|(_, more)| (quota.id, more)).max();
         for (id, more) in needs().chain(of_quota).filter(|(_, more)| used.saturating_add(*more) > hard.value) {
             let is_certain = surely.saturating_add(more) > hard.value
@@ -190,16 +195,25 @@ fn count(quota: Of<'_, Quota>, takers: &[&Taker<'_>], lacks: &mut Lacks) {
     }
 }
 
+impl Taker<'_> {
+    fn share(&self, name: &str) -> Option<i64> {
+        share(name, self.defaulted.as_ref().map_or(&self.own, |(_, amounts)| amounts))
+    }
+
+    /// The LimitRange that adds to what it takes of one of `spec.hard`.
+    fn range_for(&self, name: &str) -> Option<Span> {
+        self.defaulted.as_ref().filter(|_| self.share(name) != share(name, &self.own)).map(|(range, _)| *range)
+    }
+}
+
 /// What one pod takes of one of `spec.hard`, if anything.
-fn share(name: &str, taker: &Taker<'_>) -> Option<i64> {
+fn share(name: &str, pod: &Amounts<'_>) -> Option<i64> {
     let taken = match (name, name.split_once('.')) {
         ("pods" | "count/pods", _) => Some(1000),
         (resource @ ("cpu" | "memory" | "ephemeral-storage"), _) | (_, Some(("requests", resource))) => {
-            taker.requests.get(resource).copied()
+            pod.requests.get(resource).copied()
         }
-        (_, Some(("limits", resource @ ("cpu" | "memory" | "ephemeral-storage")))) => {
-            taker.limits.get(resource).copied()
-        }
+        (_, Some(("limits", resource @ ("cpu" | "memory" | "ephemeral-storage")))) => pod.limits.get(resource).copied(),
         _ => None,
     };
     taken.filter(|taken| *taken > 0)
