@@ -18,7 +18,11 @@ fn says_so(line: &str) -> bool {
     let words: Vec<&str> = clause.split(|it: char| !it.is_alphanumeric()).filter(|it| !it.is_empty()).collect();
     let said = match words.as_slice() {
         ["this", "project" | "repo" | "repository", "is", rest @ ..]
-        | ["this", "project" | "repo" | "repository", "has", "been", rest @ ..] => rest,
+        | ["this", "project" | "repo" | "repository", "has", "been", rest @ ..] => {
+            rest.strip_prefix(&["now"]).unwrap_or(rest)
+        }
+        // One that merely is so may be a mirror.
+        ["this", "repo" | "repository", "will", "remain", "read", "only"] => return true,
         ["this", "repo" | "repository", "contains" | "holds", .., "that", "are", "no", "longer", "maintained"]
             if !words.contains(&"some") =>
         {
@@ -42,6 +46,9 @@ mod tests {
             ("This repository holds charts that are no longer maintained.", true),
             ("This repository holds some charts that are no longer maintained.", false),
             ("This repository is archived nightly.", false),
+            ("This project is now archived.", true),
+            ("This repository will remain **read-only**; releases are elsewhere.", true),
+            ("This repository is read-only.", false),
             ("# Search of archived mail", false),
             ("- [Archived](#archived)", false),
             ("The first cluster is retired.", false),
