@@ -1,7 +1,5 @@
 //! Whether two pods of a workload may run at once: beside one another for good, or while one replaces the other.
 
-use std::cell::LazyCell;
-
 use crate::cluster::platform::stores::{Data, Store};
 use crate::cluster::{Cluster, Distance, HeldClaim, Of, StrategyKind, WorkloadRef};
 use crate::model::{Amount, PodSpec, Service, Spanned, Storage, Volume, WorkloadKind};
@@ -128,19 +126,10 @@ impl Cluster<'_> {
         if let Some(certain) = obstacles.iter().position(|obstacle| obstacle.need.is_certain()) {
             return Twice::No(obstacles.swap_remove(certain));
         }
-        // An autoscaler may never have asked for the second one.
-        let is_store = LazyCell::new(|| self.store_of(workload).is_some());
-        // A disk or a folder without a claim has no access mode, by which somebody has said that several may write.
-        let is_inline = |perhaps: &Obstacle<'_>| {
-            let mut volumes = self.template_of(workload).into_iter().flat_map(|it| &it.spec.volumes);
-            volumes.any(|volume| volume.place.place() == perhaps.place && volume.storage != Storage::Claim)
-        };
-        let is_untried = |perhaps: &Obstacle<'_>| {
-            if matches!(perhaps.need, Need::State | Need::Other | Need::Turn) || *is_store || is_inline(perhaps) {
-                !self.asks_for_several(workload)
-            } else {
-                !self.runs_several(workload)
-            }
+        let is_untried = |perhaps: &Obstacle<'_>| match perhaps.need {
+            Need::Data | Need::Name if self.store_of(workload).is_none() => !self.runs_several(workload),
+            // An autoscaler may never have asked for the second one.
+            _ => !self.asks_for_several(workload),
         };
         obstacles.into_iter().find(is_untried).map_or(Twice::Yes, Twice::Unknown)
     }

@@ -108,7 +108,6 @@ impl Cluster<'_> {
                 || self.is_under_quota(workload)
                 || self.may_fill_its_node(workload)
                 || self.unknown_claim(workload).is_some()
-                || self.overlaps_on_files(workload)
                 || self.counts_on_domains(workload)
                 || self
                     .places_for(workload)

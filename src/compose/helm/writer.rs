@@ -163,7 +163,12 @@ impl Writer<'_, '_> {
             out.places.push(range, place, false);
         } else if let Some(place) = self.placer.chart.asks_for(&self.below) {
             let (start, end) = (range.start, range.end);
-            out.remarks.push(Remark { start, end, place, message: format!("`{name}` in the values changes it") });
+            out.remarks.push(Remark {
+                start,
+                end,
+                place,
+                message: format!("`{name}` in the values changes the `{printed}`"),
+            });
         }
     }
 

@@ -134,16 +134,24 @@ pub(super) fn heed((first, of_first): (&mut Finding, &Built), (later, of_later):
         (later.severity != Some(Severity::Info) || first.severity == later.severity || raises(later) && !raises(first))
             && name(of_first) != name(of_later);
     let (Some(help), Some(other)) = (&mut first.help, &later.help) else { return };
-    let is_said = help.split(BUT).enumerate().any(|(number, way)| {
-        is_one_step(if number == 0 { way } else { way.split_once(": ").map_or(way, |(_, step)| step) }, other)
-    });
+    let mut ways = help.split(BUT);
+    let usual = ways.next().unwrap_or("");
+    let is_said = is_one_step(usual, other)
+        || ways.any(|way| is_one_step(way.split_once(": ").map_or(way, |(_, step)| step), &beyond(usual, other)));
     let is_full = help.matches(BUT).count() >= NAMED || help.contains('\n') || other.contains('\n');
     if is_said || is_full || is_open == is_later_open && !counts {
         return;
     }
     let turns = is_later_open && !is_open && !help.contains(BUT);
     let (way, stricter, there) = if turns { (other, &*help, of_first) } else { (&*help, other, of_later) };
+    let stricter = beyond(if turns { other } else { usual }, stricter);
     *help = format!("{way}{BUT}{}: {stricter}", name(there).as_deref().unwrap_or("."));
+}
+
+/// The condition alone, of a piece of help that only adds one to the usual way.
+fn beyond(usual: &str, help: &str) -> String {
+    let condition = help.strip_prefix(usual).and_then(|rest| rest.strip_prefix(", if "));
+    condition.map_or_else(|| help.to_owned(), |condition| format!("only if {condition}"))
 }
 
 /// Whether two pieces of help differ in names at most.
