@@ -160,6 +160,30 @@ fn what_helm_ignores_is_no_template() {
 }
 
 #[test]
+fn a_helmignore_that_hides_the_whole_chart_is_named() {
+    let Some((folder, write)) = begin_chart("") else { return };
+    write(".helmignore", "*.md\n!README.md\n");
+    write("templates/web.yaml", WEB);
+    let lacks = report(folder.path(), &[])["summary"]["incomplete"].to_string();
+    assert!(lacks.contains("a `.helmignore` that keeps"), "{lacks}");
+}
+
+#[test]
+fn files_of_a_chart_count_the_same_from_the_cache() {
+    let Some((folder, write)) = begin_chart("") else { return };
+    write("templates/web.yaml", WEB);
+    write("files/pod.yaml", "{{- if .Injected }}\napiVersion: v1\nkind: Pod\n{{- end }}\n");
+    let cache = tempfile::tempdir().unwrap();
+    let mut command = Command::new(env!("CARGO_BIN_EXE_lameduck"));
+    command.arg("--output-format=json").current_dir(&folder);
+    command.env("XDG_CACHE_HOME", cache.path()).env("HOME", cache.path());
+    let mut run = || String::from_utf8(command.output().unwrap().stdout).unwrap();
+    let first = run();
+    assert!(first.contains("files/pod.yaml"), "{first}");
+    assert_eq!(run(), first);
+}
+
+#[test]
 fn a_field_that_a_charts_installer_may_drop_is_a_warning() {
     let Some((chart, write)) = begin_chart("") else { return };
     write("templates/web.yaml", &WEB.replace("  replicas: 3\n", "  replicas: 3\n  minReadySecond: {{ 5 }}\n"));

@@ -24,6 +24,7 @@ struct Kept {
     open: Vec<(Place, String, bool)>,
     inputs: Vec<usize>,
     orders: Vec<usize>,
+    templates: Vec<usize>,
     printed: (String, Vec<(Place, u32, u32)>),
 }
 
@@ -52,6 +53,7 @@ pub(super) fn write(rendering: &Rendering, files: &[Option<SourceId>]) -> Option
             .collect::<Option<_>>()?,
         inputs: numbers(&rendering.inputs)?,
         orders: numbers(&rendering.orders)?,
+        templates: numbers(&rendering.templates)?,
         printed: (printed.text.clone(), printed.lines.iter().map(line).collect::<Option<_>>()?),
     };
     serde_json::to_vec(&kept).ok()
@@ -104,11 +106,10 @@ pub(super) fn read(bytes: &[u8], files: &[Option<SourceId>]) -> Option<Rendering
     let remark = |(start, end, at, message)| Some(Remark { start, end, place: place(at)?, message });
     let offer =
         |(adds, template, at, message)| Some(Offer { adds, template: place(template)?, place: place(at)?, message });
-    let inputs: BTreeSet<SourceId> = kept.inputs.into_iter().map(id).collect::<Option<_>>()?;
+    let ids = |numbers: Vec<usize>| numbers.into_iter().map(id).collect::<Option<BTreeSet<_>>>();
     let (text, lines) = kept.printed;
     let lines = lines.into_iter().map(|(at, start, end)| Some((place(at)?, start..end)));
     let printed = Printed { text, lines: lines.collect::<Option<_>>()? };
-    let orders: BTreeSet<SourceId> = kept.orders.into_iter().map(id).collect::<Option<_>>()?;
     Some(Rendering {
         is_chart: true,
         text: kept.text,
@@ -123,9 +124,9 @@ pub(super) fn read(bytes: &[u8], files: &[Option<SourceId>]) -> Option<Rendering
             .map(|(at, needs, only_adds)| Some(Open { only_adds, ..Open::new(place(at)?, needs) }))
             .collect::<Option<_>>()?,
         printed,
-        templates: &inputs - &orders,
-        inputs,
-        orders,
+        inputs: ids(kept.inputs)?,
+        orders: ids(kept.orders)?,
+        templates: ids(kept.templates)?,
         ..Rendering::default()
     })
 }

@@ -101,6 +101,9 @@ impl Run<'_> {
             let folder = if self.layout.name.is_empty() { "." } else { &self.layout.name };
             return (None, format!("{DEPENDENCIES} ({missing}): run `helm dependency build {folder}`"));
         }
+        if said.contains("Chart.yaml file is missing") && self.layout.folder.join(".helmignore").is_file() {
+            return (None, "a `.helmignore` that keeps `Chart.yaml`: for Helm, `!name` leaves out all else".to_owned());
+        }
         let Some((path, line, words)) = placed(said) else { return (None, said.to_owned()) };
         let place = self.layout.file_of(path).and_then(|file| {
             let text = self.texts.read(&file).ok()?;
