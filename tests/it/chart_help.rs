@@ -462,3 +462,14 @@ fn help_for_a_budget_is_in_the_keys_of_the_values() {
         "write `maxUnavailable: 1` in place of `minAvailable` in the template"
     );
 }
+
+#[test]
+fn a_hook_of_the_chart_that_waits_for_its_seconds_is_advised_first() {
+    let Some((chart, write)) = begin_chart("") else { return };
+    let hook = "{{- if .Values.pause }}\nlifecycle: {preStop: {sleep: {seconds: {{ .Values.pause }} }}}\n{{- end }}";
+    write("templates/web.yaml", &web_with(hook));
+    for nothing in ["0", "''", "\"\""] {
+        write("values.yaml", &format!("pause: {nothing}\n"));
+        advises(&chart, "missing-prestop-delay", "switch on the one that the chart has: `pause` adds it");
+    }
+}

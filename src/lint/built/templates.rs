@@ -205,7 +205,8 @@ impl Carrier<'_> {
 
     /// Whether an offer is a switch that is off. Beside it the template cannot have the field again.
     fn is_switched_off(&self, offer: &Label) -> bool {
-        self.written(offer.span).is_some_and(|key| key.ends_with(": false") && !key.contains('\n'))
+        const OFF: &[&str] = &[": false", ": 0", ": \"\"", ": ''"];
+        self.written(offer.span).is_some_and(|key| OFF.iter().any(|it| key.ends_with(it)) && !key.contains('\n'))
     }
 
     /// How to get what a rule misses, where a chart can add it: a field to the same container, or an object.
