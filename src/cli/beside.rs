@@ -79,7 +79,9 @@ fn old_clusters(files: Vec<PathBuf>) -> impl Fn(&str) -> Option<Version> {
         })
     };
     let all = LazyLock::new(move || files.iter().filter_map(made).collect::<BTreeSet<_>>());
-    let promised_in = once_a_path(promised);
+    // The walk leaves out hidden files.
+    let checked = |top: &Path| versions::too_old(&read(&top.join(".pre-commit-config.yaml"))?);
+    let promised_in = once_a_path(move |top| promised(top).or_else(|| checked(top)));
     let promised_above = once_a_path(move |folder| promised_in(&context_of(folder)?));
     move |manifest| {
         let made = all.iter().find(|(_, top)| Path::new(manifest).starts_with(top)).map(|(version, _)| *version);

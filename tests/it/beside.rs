@@ -929,10 +929,21 @@ fn a_cluster_that_a_script_or_eksctl_makes_gets_a_hook_that_it_knows() {
         (("create-cluster.sh", "gcloud container clusters create tide --cluster-version 1.29\n"), "{exec:"),
         (("cluster.yaml", "apiVersion: eksctl.io/v1alpha5\nmetadata:\n  version: '1.28'\n"), "{exec:"),
         (("cluster-autoscaler.yaml", "image: registry.k8s.io/autoscaling/cluster-autoscaler:v1.28.2\n"), "{exec:"),
+        ((".pre-commit-config.yaml", "args: [--kubernetes-version=1.28.15]\n"), "{exec:"),
         (("kind-cluster.sh", "KUBE_VERSION=1.27\n"), "{sleep:"),
     ] {
         let finding = first_finding("missing-prestop-delay", &[("web.yaml", &web), ("service.yaml", SERVICE), maker]);
         assert!(finding["help"].as_str().unwrap().contains(hook), "{finding}");
+    }
+}
+
+#[test]
+fn no_sleep_is_written_that_a_webhook_would_drop() {
+    let web = deployment("          image: registry.tide.net/tide:1");
+    for (chart, is_fixed) in [("castai-agent", true), ("castai-pod-node-lifecycle", false)] {
+        let addon = format!("chart: {chart}\n");
+        let folder = project(&[("web.yaml", &web), ("service.yaml", SERVICE), ("addon.yaml", &addon)]);
+        assert_eq!(run(&folder, &["--diff"]).1.contains("sleep:"), is_fixed, "{chart}");
     }
 }
 

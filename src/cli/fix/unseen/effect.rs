@@ -32,6 +32,8 @@ pub(super) enum Effect {
     Pods(String),
     /// It makes a cluster that is too old for the kubelet's own sleep.
     Cluster(Version),
+    /// It names a webhook that does not know that sleep, and leaves a hook without a handler.
+    OldWebhook,
 }
 
 impl Effect {
@@ -39,15 +41,15 @@ impl Effect {
     pub(super) fn meets(&self, diagnostic: &Diagnostic, charts: &[String]) -> bool {
         let writes =
             |word: &str| diagnostic.finding.fix.iter().flat_map(|fix| &fix.edits).any(|it| it.text.contains(word));
+        let sleeps = || writes("sleep:") || writes("\"sleep\":");
         match self {
             Self::Hook(words) => {
                 let mut named = charts.iter().filter(|chart| !is_version(chart));
                 writes("preStop") && named.any(|chart| parts(chart).all(|part| words.contains(part)))
             }
             Self::Pods(named) => diagnostic.rule.id == "missing-pdb" && charts.contains(named),
-            Self::Cluster(version) => {
-                writes("sleep:") || writes("\"sleep\":") || writes("policy/v1") && !Feature::PolicyV1.is_in(*version)
-            }
+            Self::Cluster(version) => sleeps() || writes("policy/v1") && !Feature::PolicyV1.is_in(*version),
+            Self::OldWebhook => sleeps(),
             Self::Values(named) => charts.contains(named),
             Self::AnyValues => !charts.is_empty(),
             Self::Patch(words) => {
