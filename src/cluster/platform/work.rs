@@ -35,12 +35,23 @@ const LONG: i64 = 1800;
 impl Cluster<'_> {
     /// The queue by whose length a workload that nobody sends requests to is scaled, up and down.
     pub fn queue_of<'c>(&'c self, workload: WorkloadRef<'c>) -> Option<(Of<'c, Autoscaler>, &'c Trigger)> {
-        let is_queue = |trigger: &&Trigger| trigger.kind.known().is_some_and(|kind| QUEUES.contains(&kind.as_str()));
-        let scaled =
-            |autoscaler: Of<'c, Autoscaler>| Some((autoscaler, autoscaler.body.triggers.iter().find(is_queue)?));
+        let scaled = |autoscaler: Of<'c, Autoscaler>| {
+            Some((autoscaler, autoscaler.body.triggers.iter().find(|it| is_queue(it))?))
+        };
         let is_fixed = |it: &Of<'c, Autoscaler>| it.minimum().is_some_and(|least| it.max.known() == Some(&least));
         let queue = self.autoscalers_of(workload).filter(|autoscaler| !is_fixed(autoscaler)).find_map(scaled)?;
         self.exposure_of(workload).is_none().then_some(queue)
+    }
+
+    /// Whether nothing but queues scales a workload, and no client of its Services is in sight.
+    pub fn lives_on_queues(&self, workload: WorkloadRef<'_>) -> bool {
+        self.autoscalers_of(workload).any(|it| !it.triggers.is_empty() && it.triggers.iter().all(is_queue))
+            && self.services_of(workload).all(|it| self.is_inside(it) && !self.is_called(it))
+    }
+
+    /// Whether a job only runs when somebody starts it.
+    pub fn is_started_by_hand(&self, workload: WorkloadRef<'_>) -> bool {
+        workload.suspend.known() == Some(&true) || workload.schedule.known().is_some_and(|it| never_comes(it))
     }
 
     /// For how many seconds a Job may run, if that is long, and nothing keeps its node from being drained meanwhile.
@@ -79,6 +90,16 @@ impl Cluster<'_> {
     }
 }
 
+fn is_queue(trigger: &Trigger) -> bool {
+    trigger.kind.known().is_some_and(|kind| QUEUES.contains(&kind.as_str()))
+}
+
+/// Whether a schedule asks for a day that February does not have. A day of the week would count besides.
+fn never_comes(schedule: &str) -> bool {
+    let fields: Vec<&str> = schedule.split_whitespace().collect();
+    matches!(fields.as_slice(), [.., "30" | "31", "2" | "02", "*" | "?"])
+}
+
 /// Whether a schedule has no day of the month and no month: `10 2 * * *`.
 fn repeats_within_a_week(schedule: &str) -> bool {
     let fields: Vec<&str> = schedule.split_whitespace().filter(|field| !field.contains('=')).collect();
@@ -91,7 +112,15 @@ fn repeats_within_a_week(schedule: &str) -> bool {
 
 #[cfg(test)]
 mod tests {
-    use super::repeats_within_a_week;
+    use super::{never_comes, repeats_within_a_week};
+
+    #[test]
+    fn the_end_of_february_never_comes() {
+        assert_eq!(
+            ["0 1 31 2 *", "0 1 31 2 0", "0 1 29 2 *", "30 2 * * *"].map(never_comes),
+            [true, false, false, false]
+        );
+    }
 
     #[test]
     fn schedules_tell_when_a_job_comes_again() {
