@@ -1,6 +1,8 @@
 use crate::cluster::Cluster;
 use crate::finding::Finding;
 
+const GENTLY: &str = "--hook-master-start \"unix_signal:15 gracefully_kill_them_all\"";
+
 pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
     for process in cluster.processes().filter(|process| cluster.reloads_on_stop(process)) {
         let container = process.container;
@@ -8,6 +10,8 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
             Some(grace) => format!("{} s after the deletion", grace.seconds),
             None => "when the grace period ends".to_owned(),
         };
+        let is_needed = cluster.is_kept_for_siblings(&process);
+        let delay = if is_needed { ", and a preStop delay for as long as others of its pod need it" } else { "" };
         let mut finding = Finding::at(
             process.place,
             format!(
@@ -16,11 +20,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
             ),
         )
         .label("reloads on SIGTERM")
-        .help(if cluster.is_kept_for_siblings(&process) {
-            "add `--die-on-term`, and a preStop delay for as long as others of its pod need it"
-        } else {
-            "add `--die-on-term`"
-        })
+        .help(format!("add `--die-on-term`{delay}; to finish open requests, a master takes `{GENTLY}`"))
         .repair(process.append("--die-on-term").and_then(|repair| cluster.let_stop(&process, repair)))
         .about(container.subject());
         finding.timeline = cluster.timeline(container);
