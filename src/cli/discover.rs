@@ -206,7 +206,9 @@ pub(super) fn look(folders: &[PathBuf], withheld: &Withheld, path: &str) -> Beyo
 
 /// Whether a file may tell a program how long it has to stop.
 fn holds_settings(name: &str) -> bool {
-    [".env", ".properties", ".conf", ".conf.py", "puma.rb", "Corefile"].iter().any(|ending| name.ends_with(ending))
+    const ENDINGS: &[&str] =
+        &[".env", ".properties", ".conf", ".conf.py", ".cfg", ".toml", "puma.rb", "Caddyfile", "Corefile"];
+    ENDINGS.iter().any(|ending| name.ends_with(ending))
 }
 
 struct Search {

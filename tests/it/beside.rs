@@ -938,6 +938,22 @@ fn a_cluster_that_a_script_or_eksctl_makes_gets_a_hook_that_it_knows() {
 }
 
 #[test]
+fn a_proxy_waits_by_itself_with_generated_settings_too() {
+    let web = deployment(
+        "          image: registry.tide.net/tide:1\n          volumeMounts: [{name: site, mountPath: /etc/site}]\n      volumes: [{name: site, configMap: {name: site}}]",
+    );
+    for (file, text, waits) in
+        [("haproxy.cfg", "grace 25s", true), ("Caddyfile", "shutdown_delay 20s", true), ("Caddyfile", ":80", false)]
+    {
+        let recipe =
+            format!("resources: [web.yaml, service.yaml]\nconfigMapGenerator: [{{name: site, files: [{file}]}}]\n");
+        let folder =
+            project(&[("kustomization.yaml", &recipe), ("web.yaml", &web), ("service.yaml", SERVICE), (file, text)]);
+        assert_eq!(run(&folder, &["--diff"]).1.contains("sleep:"), !waits, "{text}");
+    }
+}
+
+#[test]
 fn no_sleep_is_written_that_a_webhook_would_drop() {
     let web = deployment("          image: registry.tide.net/tide:1");
     for (chart, is_fixed) in [("castai-agent", true), ("castai-pod-node-lifecycle", false)] {
