@@ -21,4 +21,5 @@ pub(super) mod spread;
 pub(super) mod stop_time;
 pub(super) mod surge;
 pub(super) mod twice;
+mod upstream;
 pub(super) mod volumes;

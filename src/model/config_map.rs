@@ -78,6 +78,11 @@ const WORDS: &[&str] = &[
     "LIQUIBASE",
     // Where nginx says that it runs.
     "nginx.pid",
+    // Where a proxy hands requests on to.
+    "_pass",
+    "ProxyPass",
+    "reverse_proxy",
+    "php_fastcgi",
     // Where PostgreSQL keeps its data.
     "PGDATA",
 ];

@@ -9,6 +9,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
             || cluster.is_written_by_program(container.workload)
     };
     for (container, exposure) in cluster.exposed_containers().chain(cluster.exposed_sidecars()) {
+        let container = cluster.unprobed_behind(container).unwrap_or(container);
         if needs_none(container) || exposure.service.is_udp() || cluster.waits_for_balancer(container) {
             continue;
         }

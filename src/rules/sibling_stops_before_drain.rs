@@ -19,7 +19,9 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         } else {
             format!("stops {} after its pod is deleted", seconds(stays))
         };
-        let waits = if cluster.has_hook(container) {
+        let waits = if !cluster.has_hook(waiting) {
+            "is told to serve on after SIGTERM".to_owned()
+        } else if cluster.has_hook(container) {
             format!("delays SIGTERM for `{other}` by {}", seconds(delay))
         } else {
             format!("delays SIGTERM for `{other}` alone")

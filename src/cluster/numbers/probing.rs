@@ -61,7 +61,8 @@ impl Cluster<'_> {
     }
 
     /// Whether something else than its own probe keeps requests from a container before it answers: its `postStart` hook
-    /// sleeps or waits for it in a loop, a sibling's probe asks its port, or its pod waits for a load balancer's check.
+    /// sleeps or waits for it in a loop, a sibling's probe asks its port or its proxy, or its pod waits for a load
+    /// balancer's check.
     pub fn is_held_otherwise(&self, container: ContainerRef<'_>) -> bool {
         let hook = container.lifecycle.as_ref().and_then(|lifecycle| lifecycle.post_start.as_ref()?.action.as_ref());
         let waits = |script: &String| {
@@ -86,6 +87,7 @@ impl Cluster<'_> {
         };
         is_waiting
             || is_asked()
+            || self.native_fronts(container).any(|front| front.readiness.is_some())
             || self.has_readiness_gate(container.workload) && self.direct_target(container).is_some()
     }
 

@@ -1,4 +1,4 @@
-//! Containers of a pod that are told to stop while another one of the pod still waits in its hook.
+//! Containers of a pod that are told to stop while another one of the pod still waits, in its hook or by itself.
 
 use std::time::Duration;
 
@@ -73,23 +73,6 @@ impl Cluster<'_> {
         needed && !is_injected && !self.is_exposed(container) && !self.does_chores_beside(container)
     }
 
-    /// Whether a proxy of its pod hands requests on to a container that declares no port for them: it is a server on a socket,
-    /// or all that an upstream on the pod's own address can mean.
-    fn is_upstream(&self, container: ContainerRef<'_>) -> bool {
-        const SERVERS: &[&str] = &["daphne", "gunicorn", "hypercorn", "puma", "uvicorn", "uwsgi"];
-        let says =
-            |parts: &[&str]| container.words().flatten().any(|word| parts.iter().any(|part| word.contains(part)));
-        let is_local = |text: &str| ["//127.0.0.1:", "//localhost:"].iter().any(|host| text.contains(host));
-        let hands_on = |other: ContainerRef<'_>| {
-            let is_told = other.words().flatten().any(|word| word.starts_with("--upstream") && is_local(word))
-                || other.env.iter().any(|it| it.name.contains("UPSTREAM") && it.value.as_deref().is_some_and(is_local));
-            is_told && self.is_exposed(other)
-        };
-        let others = || self.containers(container.workload).filter(|other| other.index != container.index);
-        says(SERVERS) && says(&["unix:", ".sock"])
-            || others().any(hands_on) && others().all(|other| hands_on(other) || is_sidecar(other.container))
-    }
-
     /// The siblings that a container may need, and that would stop before it if it waited for so long.
     pub(in crate::cluster) fn gone_before<'c>(
         &'c self,
@@ -101,6 +84,16 @@ impl Cluster<'_> {
             Some(_) => self.serves_siblings(*sibling),
             None => self.leaves_before(*sibling, delay).is_some(),
         })
+    }
+
+    /// A proxy that would end with such a delay, and the program that is told to finish its work behind that.
+    pub(in crate::cluster) fn missed_while_finishing<'c>(
+        &'c self,
+        container: ContainerRef<'c>,
+        delay: Duration,
+    ) -> Option<(ContainerRef<'c>, &'static str)> {
+        let proxy = self.gone_before(container, delay).find(|it| only_follows(it.container))?;
+        Some((proxy, self.stop_time(container).filter(|_| self.may_use(Feature::NativeSidecars))?.program))
     }
 
     /// Native sidecars of long-running pods whose hook stops them, with the time after which it does. The hooks of native
@@ -135,13 +128,17 @@ impl Cluster<'_> {
     }
 
     fn longest_waiting<'c>(&'c self, workload: WorkloadRef<'c>) -> Option<(ContainerRef<'c>, Duration)> {
+        self.containers(workload).nth(1)?;
         // These wait in order to be the last.
         let takes_requests = |it: &ContainerRef<'_>| self.is_exposed(*it) || !only_follows(it.container);
         let delays = self.containers(workload).filter(takes_requests).filter_map(|container| {
-            let hook = self.hook_of(container).filter(|hook| hook.ineffective.is_none())?;
+            let delay = match self.hook_of(container) {
+                Some(hook) => Some(hook.delay.lower).filter(|_| hook.ineffective.is_none())?,
+                None if self.has_hook(container) => return None,
+                None => own_delays(container).map(|(time, _)| time).max().filter(|_| self.is_exposed(container))?,
+            };
             // One that never ends is a matter of its own.
-            let waits = hook.delay.lower >= Duration::from_secs(1) && hook.delay.lower < Duration::MAX;
-            waits.then_some((container, hook.delay.lower))
+            (Duration::from_secs(1)..Duration::MAX).contains(&delay).then_some((container, delay))
         });
         delays.max_by_key(|(container, delay)| (*delay, std::cmp::Reverse(container.index)))
     }

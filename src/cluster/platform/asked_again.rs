@@ -24,5 +24,6 @@ impl Cluster<'_> {
                 class_of(route) == Some("nginx") && route.object.metadata.annotations.value(AGAIN) != Some("off")
             })
             && self.is_upon(container, |name| GRACEFUL.contains(&name))
+            && self.application_behind(container).is_none()
     }
 }

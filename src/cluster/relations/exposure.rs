@@ -265,10 +265,12 @@ impl Cluster<'_> {
         self.carries_traffic(service) && self.client_ports(service).any(|port| self.resolves_to(port, container))
     }
 
-    /// Whether a Service's port leads to a container. A number that no container declares is that of the one that is
-    /// probed on it; else of the only regular one that may have it.
+    /// Whether a Service's port leads to a container, be it through a native sidecar. A number that no container declares is
+    /// that of the one that is probed on it; else of the only regular one that may have it.
     fn resolves_to(&self, port: &ServicePort, container: ContainerRef<'_>) -> bool {
-        if declared(container, port).any(|declared| !self.is_taken(container, declared)) {
+        if declared(container, port).any(|declared| !self.is_taken(container, declared))
+            || self.native_fronts(container).any(|front| declares(front, port))
+        {
             return true;
         }
         let mut targets = self.undeclared_targets(port, container.workload);

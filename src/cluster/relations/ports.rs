@@ -164,7 +164,7 @@ impl Cluster<'_> {
     }
 
     /// The number of a port on which another container of the pod answers for one, and that container: who asks its CSI
-    /// driver, or who has a port by a name and is not itself asked there. All have one address.
+    /// driver, or who has a port by a name and is its proxy or not itself asked there. All have one address.
     pub fn port_beside<'c>(&'c self, container: ContainerRef<'c>, name: &str) -> Option<(ContainerRef<'c>, i64)> {
         let pod = || self.containers(container.workload).chain(self.native_sidecars(container.workload));
         if let Some(asker) = pod().find(|other| asks_driver(other.container)) {
@@ -175,7 +175,7 @@ impl Cluster<'_> {
                 other.container.ports.iter().find(|port| port.name.known().is_some_and(|known| known == name))?;
             let number = *port.port.known()?;
             let is_asked = [PortRef::Name(name.to_owned()), PortRef::Number(number)].iter().any(|it| probes(other, it));
-            (!is_asked).then_some((other, number))
+            (!is_asked || container.takes_a_proxy()).then_some((other, number))
         })
     }
 

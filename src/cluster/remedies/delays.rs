@@ -50,11 +50,14 @@ impl Cluster<'_> {
         if !self.has_hook(container) {
             return self.advise_delay(container, delay);
         }
+        let siblings = self.gone_before(container, Duration::from_secs(delay.unsigned_abs()));
+        let names: Vec<String> = siblings.map(|other| format!("`{}`", other.name())).collect();
+        let too = if names.is_empty() { String::new() } else { format!(", here and for {}", names.join(" and ")) };
         match self.short_grace(container, delay) {
             Some(enough) => {
-                format!("raise the delay to {delay} s, and `terminationGracePeriodSeconds` to {enough}")
+                format!("raise the delay to {delay} s{too}, and `terminationGracePeriodSeconds` to {enough}")
             }
-            None => format!("raise the delay to {delay} s"),
+            None => format!("raise the delay to {delay} s{too}"),
         }
     }
 
@@ -82,7 +85,10 @@ impl Cluster<'_> {
         match (words.as_slice(), hook::behind_delay(&words, delay)) {
             (["sleep" | "/bin/sleep", _], _) => format!("raise the delay to {delay} s"),
             _ if counts_millis => format!("raise the delay to {delay} s, which are `{delay}000` milliseconds"),
-            (_, Some(script)) => format!("let the hook wait first: `{script}`"),
+            // `stop` would still cut the requests that are open then.
+            (_, Some(script)) => {
+                format!("let the hook wait first: `{}`", script.replace("nginx -s stop", "nginx -s quit"))
+            }
             (_, None) => format!("put `sleep {delay}` in front of the hook's command, in one script"),
         }
     }
@@ -115,7 +121,8 @@ impl Cluster<'_> {
             && self.stop_time(container).is_none()
             && !self.containers(container.workload).any(|other| self.has_hook(other));
         let least = if is_chosen { grace.seconds.saturating_add(delay) } else { least };
-        let enough = self.grace_after(container, delay).max(least);
+        let waiting = self.gone_before(container, Duration::from_secs(delay.unsigned_abs())).chain([container]);
+        let enough = waiting.map(|it| self.grace_after(it, delay)).fold(least, i64::max);
         // More than a spot node grants is of no use.
         let granted = self.spot_of(container.workload).map(|spot| spot.notice).filter(|notice| delay < *notice);
         let enough = granted.map_or(enough, |notice| enough.min(notice));
@@ -211,7 +218,12 @@ impl Cluster<'_> {
                 "{advice}, if the image has `sleep`; from Kubernetes 1.30 on, `sleep: {{seconds: {delay}}}` needs none"
             );
         }
-        advice
+        match self.missed_while_finishing(container, least) {
+            Some((proxy, program)) => {
+                format!("{advice}; as a native sidecar, `{}` would stay until {program} has finished", proxy.name())
+            }
+            None => advice,
+        }
     }
 }
 

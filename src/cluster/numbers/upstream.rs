@@ -1,0 +1,109 @@
+//! Containers to which another one of their pod hands requests on.
+
+use super::sibling::is_for_work;
+use crate::cluster::platform::image::{is_sidecar, serves_others, watches};
+use crate::cluster::relations::exposure::probes;
+use crate::cluster::{Cluster, ContainerRef, Image};
+use crate::model::{Action, PortRef};
+
+/// The names of images that hold a proxy and no application.
+const PROXIES: &[&str] =
+    &["caddy", "envoy", "haproxy", "httpd", "nginx", "nginx-unprivileged", "oauth2-proxy", "openresty", "varnish"];
+
+/// The words with which nginx, Apache and Caddy name an upstream.
+const DIRECTIVES: &[&str] =
+    &["ProxyPass", "fastcgi_pass", "grpc_pass", "php_fastcgi", "proxy_pass", "reverse_proxy", "uwsgi_pass"];
+
+impl Cluster<'_> {
+    /// Whether requests of clients reach a container by another one, whatever ports it declares.
+    pub(super) fn is_upstream(&self, container: ContainerRef<'_>) -> bool {
+        let mut others = self.containers(container.workload).filter(|other| other.index != container.index);
+        container.takes_a_proxy() || others.any(|front| self.is_exposed(front) && self.hands_on(front, container))
+    }
+
+    /// The container that answers what a proxy is asked, if only one of its pod can.
+    pub fn application_behind<'c>(&'c self, front: ContainerRef<'c>) -> Option<ContainerRef<'c>> {
+        self.only_application_beside(front).filter(|it| {
+            is_proxy(front) && (it.takes_a_proxy() || it.ports.iter().any(is_for_work)) || self.hands_on(front, *it)
+        })
+    }
+
+    /// The same where it takes time to start, and no probe of either waits for that.
+    pub fn unprobed_behind<'c>(&'c self, front: ContainerRef<'c>) -> Option<ContainerRef<'c>> {
+        let is_unprobed = |it: &ContainerRef<'_>| it.readiness.is_none() && it.startup.is_none();
+        let behind = self.application_behind(front).filter(|it| is_unprobed(&front) && is_unprobed(it));
+        behind.filter(|it| !it.takes_a_proxy() && !self.is_exposed(*it))
+    }
+
+    /// The native sidecars that hand requests on to a container. They stay until it has ended.
+    pub(in crate::cluster) fn native_fronts<'c>(
+        &'c self,
+        container: ContainerRef<'c>,
+    ) -> impl Iterator<Item = ContainerRef<'c>> {
+        let sidecars = self.native_sidecars(container.workload);
+        sidecars.filter(move |front| self.application_behind(*front).is_some_and(|it| it.index == container.index))
+    }
+
+    fn only_application_beside<'c>(&'c self, front: ContainerRef<'c>) -> Option<ContainerRef<'c>> {
+        let helps = |it: ContainerRef<'_>| {
+            is_sidecar(it.container)
+                || watches(it.container) && it.name() != it.workload.object.name()
+                || serves_others(it.container) && !it.takes_a_proxy()
+        };
+        let mut others = self.containers(front.workload).filter(|it| it.index != front.index && !helps(*it));
+        others.next().filter(|_| others.next().is_none())
+    }
+
+    /// Whether one container is sent to a port of another one, or can mean no other.
+    fn hands_on(&self, front: ContainerRef<'_>, behind: ContainerRef<'_>) -> bool {
+        let has = |it: ContainerRef<'_>, port: i64| {
+            it.ports.iter().any(|own| own.port.known() == Some(&port)) || probes(it, &PortRef::Number(port))
+        };
+        let flags = front.words().flatten().filter(|word| word.starts_with("--upstream"));
+        let variables = front.env.iter().filter(|it| it.name.contains("UPSTREAM")).filter_map(|it| it.value.as_deref());
+        let (told, passes): (Vec<_>, _) = (flags.chain(variables).collect(), self.passes_of(front));
+        let is_of_other = |text: &&str| text.contains("unix:") || local_ports(text).any(|port| !has(front, port));
+        let is_asked = || {
+            let action = behind.readiness.as_ref().and_then(|probe| probe.action.as_ref());
+            action.is_some_and(|it| !matches!(it.value, Action::Exec { .. }))
+        };
+        // Another image may hold its upstream itself.
+        let needs_one =
+            told.iter().any(is_of_other) || is_proxy(front) && (passes.iter().any(is_of_other) || is_asked());
+        told.iter().chain(&passes).copied().flat_map(local_ports).any(|port| has(behind, port))
+            || needs_one && self.only_application_beside(front).is_some_and(|it| it.index == behind.index)
+    }
+
+    /// The statements that name an upstream in the files of a container.
+    fn passes_of(&self, front: ContainerRef<'_>) -> Vec<&str> {
+        let files = self.mounted_files(front).into_iter().map(|file| file.text.value.as_str());
+        let lines = files.filter(|text| DIRECTIVES.iter().any(|it| text.contains(it))).flat_map(str::lines);
+        let statements = lines.filter_map(|line| line.split('#').next()).flat_map(|line| line.split([';', '{']));
+        let names_one = |word: &str| word == "server" || DIRECTIVES.contains(&word);
+        statements.filter(|it| it.split_whitespace().next().is_some_and(names_one)).collect()
+    }
+}
+
+impl ContainerRef<'_> {
+    /// Whether no client could talk to its server by itself: that is on a socket, or PHP-FPM.
+    pub(in crate::cluster) fn takes_a_proxy(&self) -> bool {
+        const SERVERS: &[&str] = &["daphne", "gunicorn", "hypercorn", "puma", "uvicorn", "uwsgi"];
+        let says = |parts: &[&str]| self.words().flatten().any(|word| parts.iter().any(|part| word.contains(part)));
+        let is_fpm = |name: &str| name.split(['-', '/', ':']).any(|word| word == "fpm");
+        match self.words().next() {
+            // Workers borrow its image.
+            Some(program) => program.is_some_and(is_fpm) || says(SERVERS) && says(&["unix:", ".sock"]),
+            None => self.container.image().into_iter().chain([self.name()]).any(is_fpm),
+        }
+    }
+}
+
+fn is_proxy(container: ContainerRef<'_>) -> bool {
+    container.container.image().is_some_and(|image| PROXIES.contains(&Image::parse(image).name))
+}
+
+/// The ports that a text names at the pod's own address.
+fn local_ports(text: &str) -> impl Iterator<Item = i64> {
+    let behind = ["127.0.0.1:", "localhost:"].into_iter().flat_map(move |host| text.split(host).skip(1));
+    behind.filter_map(|rest| rest.split(|it: char| !it.is_ascii_digit()).next()?.parse().ok())
+}
