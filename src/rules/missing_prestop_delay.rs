@@ -30,7 +30,6 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         if is_asked_again
             || only_drains
             || cluster.serves_as_member(container)
-            || cluster.lives_on_queues(container.workload)
             || cluster.answers_only_api_server(container.workload)
         {
             finding = finding.severity(Severity::Info);

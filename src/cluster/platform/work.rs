@@ -35,18 +35,12 @@ const LONG: i64 = 1800;
 impl Cluster<'_> {
     /// The queue by whose length a workload that nobody sends requests to is scaled, up and down.
     pub fn queue_of<'c>(&'c self, workload: WorkloadRef<'c>) -> Option<(Of<'c, Autoscaler>, &'c Trigger)> {
-        let scaled = |autoscaler: Of<'c, Autoscaler>| {
-            Some((autoscaler, autoscaler.body.triggers.iter().find(|it| is_queue(it))?))
-        };
+        let is_queue = |trigger: &&Trigger| trigger.kind.known().is_some_and(|kind| QUEUES.contains(&kind.as_str()));
+        let scaled =
+            |autoscaler: Of<'c, Autoscaler>| Some((autoscaler, autoscaler.body.triggers.iter().find(is_queue)?));
         let is_fixed = |it: &Of<'c, Autoscaler>| it.minimum().is_some_and(|least| it.max.known() == Some(&least));
         let queue = self.autoscalers_of(workload).filter(|autoscaler| !is_fixed(autoscaler)).find_map(scaled)?;
         self.exposure_of(workload).is_none().then_some(queue)
-    }
-
-    /// Whether nothing but queues scales a workload, and no client of its Services is in sight.
-    pub fn lives_on_queues(&self, workload: WorkloadRef<'_>) -> bool {
-        self.autoscalers_of(workload).any(|it| !it.triggers.is_empty() && it.triggers.iter().all(is_queue))
-            && self.services_of(workload).all(|it| self.is_inside(it) && !self.is_called(it))
     }
 
     /// Whether a job only runs when somebody starts it.
@@ -88,10 +82,6 @@ impl Cluster<'_> {
     pub fn fails_when_evicted(&self, workload: WorkloadRef<'_>) -> bool {
         workload.backoff_limit.known() == Some(&0) && !workload.has_failure_policy
     }
-}
-
-fn is_queue(trigger: &Trigger) -> bool {
-    trigger.kind.known().is_some_and(|kind| QUEUES.contains(&kind.as_str()))
 }
 
 /// Whether a schedule asks for a day that February does not have. A day of the week would count besides.

@@ -89,7 +89,7 @@ impl Cluster<'_> {
     }
 
     /// Whether a container is told the name of a Service that leads to others, as in `http://shop:8080`.
-    pub(in crate::cluster) fn is_called(&self, service: Of<'_, Service>) -> bool {
+    fn is_called(&self, service: Of<'_, Service>) -> bool {
         let is_name = |c: char| c.is_ascii_alphanumeric() || c == '-';
         let name = service.object.name();
         let finder = Finder::new(name);
