@@ -961,6 +961,7 @@ pub static RULES: &[Rule] = &[
             "prestop-delay-too-short",
             "direct-pod-lb-drain-too-short",
             "local-traffic-policy-drain-too-short",
+            "sibling-stops-before-drain",
         ],
         page: include_str!("../rules/prestop-stops-before-delay.md"),
         check: prestop_stops_before_delay::check,

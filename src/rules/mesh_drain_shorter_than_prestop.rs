@@ -53,7 +53,8 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         };
         let mut finding = Finding::at(drain.place, message).label(label).help(help).about(workload.subject());
         if let Some((container, delay)) = slowest {
-            let because = format!("container `{}` delays SIGTERM by {}", container.name(), seconds(delay));
+            let does = if cluster.has_hook(container) { "delays SIGTERM by" } else { "is told to serve on for" };
+            let because = format!("container `{}` {does} {}", container.name(), seconds(delay));
             finding = finding
                 .because(container.hook_place().unwrap_or_else(|| container.title()), because)
                 .about(container.subject());

@@ -9,8 +9,11 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
             || cluster.is_written_by_program(container.workload)
     };
     for (container, exposure) in cluster.exposed_containers().chain(cluster.exposed_sidecars()) {
-        let container = cluster.unprobed_behind(container).unwrap_or(container);
-        if needs_none(container) || exposure.service.is_udp() || cluster.waits_for_balancer(container) {
+        if needs_none(container)
+            || exposure.service.is_udp()
+            || cluster.waits_for_balancer(container)
+            || cluster.is_behind_sidecar(container, exposure.service)
+        {
             continue;
         }
         let service = exposure.service.title();

@@ -394,7 +394,10 @@ fn away(adviser: &Adviser<'_>, subject: &Subject, played: &Played) -> Vec<Item> 
         let mut exposed = cluster.exposed_containers().filter(|(container, _)| container.workload.id == found.id);
         let (container, exposure) = exposed.find(|(container, exposure)| {
             let is_probed = container.readiness.is_some() || container.startup.is_some();
-            !is_probed && !exposure.service.is_udp() && !cluster.answers_at_once(*container)
+            !is_probed
+                && !exposure.service.is_udp()
+                && !cluster.answers_at_once(*container)
+                && !cluster.is_behind_sidecar(*container, exposure.service)
         })?;
         let what = "new pods count as ready, and get requests, before they can answer".to_owned();
         let advice = cluster.readiness_advice(container, exposure.service);

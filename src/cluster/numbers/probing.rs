@@ -45,6 +45,10 @@ pub(in crate::cluster) fn is_other_protocol(name: &str) -> bool {
 impl Cluster<'_> {
     /// Whether a container answers some milliseconds after its start, so that hardly a request comes too early.
     pub fn answers_at_once(&self, container: ContainerRef<'_>) -> bool {
+        self.starts_at_once(container) && self.unprobed_behind(container).is_none()
+    }
+
+    pub(super) fn starts_at_once(&self, container: ContainerRef<'_>) -> bool {
         let is_quick = |name: &str| holds(&QUICK_STARTERS, name);
         let program = || self.process_of(container).and_then(|process| process.entry.command.first());
         program().is_some_and(|program| is_quick(program.rsplit('/').next().unwrap_or(program)))
@@ -57,12 +61,12 @@ impl Cluster<'_> {
             container.container.image().is_some_and(|image| stands_aside(Image::parse(image).name))
         };
         looks_on(container)
+            && self.application_behind(container).is_none()
             && self.containers(container.workload).any(|other| !looks_on(other) && self.is_exposed(other))
     }
 
     /// Whether something else than its own probe keeps requests from a container before it answers: its `postStart` hook
-    /// sleeps or waits for it in a loop, a sibling's probe asks its port or its proxy, or its pod waits for a load
-    /// balancer's check.
+    /// sleeps or waits for it in a loop, a sibling's probe asks its port, or its pod waits for a load balancer's check.
     pub fn is_held_otherwise(&self, container: ContainerRef<'_>) -> bool {
         let hook = container.lifecycle.as_ref().and_then(|lifecycle| lifecycle.post_start.as_ref()?.action.as_ref());
         let waits = |script: &String| {
@@ -87,7 +91,6 @@ impl Cluster<'_> {
         };
         is_waiting
             || is_asked()
-            || self.native_fronts(container).any(|front| front.readiness.is_some())
             || self.has_readiness_gate(container.workload) && self.direct_target(container).is_some()
     }
 

@@ -132,15 +132,21 @@ impl Cluster<'_> {
         // These wait in order to be the last.
         let takes_requests = |it: &ContainerRef<'_>| self.is_exposed(*it) || !only_follows(it.container);
         let delays = self.containers(workload).filter(takes_requests).filter_map(|container| {
-            let delay = match self.hook_of(container) {
-                Some(hook) => Some(hook.delay.lower).filter(|_| hook.ineffective.is_none())?,
-                None if self.has_hook(container) => return None,
-                None => own_delays(container).map(|(time, _)| time).max().filter(|_| self.is_exposed(container))?,
-            };
-            // One that never ends is a matter of its own.
-            (Duration::from_secs(1)..Duration::MAX).contains(&delay).then_some((container, delay))
+            Some((container, self.serves_for(container).filter(|delay| *delay >= Duration::from_secs(1))?))
         });
         delays.max_by_key(|(container, delay)| (*delay, std::cmp::Reverse(container.index)))
+    }
+
+    /// For how long a container serves on after its pod's deletion at least: by its hook, or without one by its flags and
+    /// variables.
+    pub(in crate::cluster) fn serves_for(&self, container: ContainerRef<'_>) -> Option<Duration> {
+        let delay = match self.hook_of(container) {
+            Some(hook) => Some(hook.delay.lower).filter(|_| hook.ineffective.is_none()),
+            None if self.has_hook(container) => None,
+            None => own_delays(container).map(|(time, _)| time).max().filter(|_| self.is_exposed(container)),
+        };
+        // One that never ends is a matter of its own.
+        delay.filter(|delay| !delay.is_zero() && *delay < Duration::MAX)
     }
 
     /// How long the process itself stays after the stop signal, by its flags or its variables; `None` when they do not say for how long.

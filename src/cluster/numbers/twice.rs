@@ -336,11 +336,15 @@ impl Cluster<'_> {
     /// A volume that a workload's pods write to, of which nobody here knows whether several may.
     fn written_by_unknown(&self, workload: WorkloadRef<'_>) -> Option<Span> {
         let spec = &self.template_of(workload)?.spec;
+        let is_read_only = |volume: &Volume| {
+            let mut claims = self.claims_of(workload).filter(|(named, _)| volume.place.span.contains(named.block.span));
+            claims.any(|(_, claim)| matches!(&*claim.access_modes, [only] if only.known().is_some_and(|it| it == "ReadOnlyMany")))
+        };
         let other = || {
             spec.volumes.iter().find(|volume| match &volume.storage {
                 Storage::HostPath(path) => !workload.is_per_node() && !is_of_system(path) && writes(spec, volume),
                 // That several may mount it does not say that its files are made for several.
-                Storage::Claim | Storage::Disk | Storage::Other => writes(spec, volume),
+                Storage::Claim | Storage::Disk | Storage::Other => writes(spec, volume) && !is_read_only(volume),
                 _ => false,
             })
         };

@@ -2,9 +2,10 @@
 
 use super::sibling::is_for_work;
 use crate::cluster::platform::image::{is_sidecar, serves_others, watches};
-use crate::cluster::relations::exposure::probes;
-use crate::cluster::{Cluster, ContainerRef, Image};
-use crate::model::{Action, PortRef};
+use crate::cluster::platform::workers::is_called_a_worker;
+use crate::cluster::relations::exposure::{declares, probes};
+use crate::cluster::{Cluster, ContainerRef, Image, Of};
+use crate::model::{Action, ContainerPort, PortRef, Service, ServicePort};
 
 /// The names of images that hold a proxy and no application.
 const PROXIES: &[&str] =
@@ -21,27 +22,27 @@ impl Cluster<'_> {
         container.takes_a_proxy() || others.any(|front| self.is_exposed(front) && self.hands_on(front, container))
     }
 
-    /// The container that answers what a proxy is asked, if only one of its pod can.
-    pub fn application_behind<'c>(&'c self, front: ContainerRef<'c>) -> Option<ContainerRef<'c>> {
-        self.only_application_beside(front).filter(|it| {
-            is_proxy(front) && (it.takes_a_proxy() || it.ports.iter().any(is_for_work)) || self.hands_on(front, *it)
-        })
+    /// A container that answers what a proxy of its pod is asked.
+    pub(in crate::cluster) fn application_behind<'c>(&'c self, front: ContainerRef<'c>) -> Option<ContainerRef<'c>> {
+        self.containers(front.workload).find(|it| it.index != front.index && self.hands_on(front, *it))
     }
 
-    /// The same where it takes time to start, and no probe of either waits for that.
-    pub fn unprobed_behind<'c>(&'c self, front: ContainerRef<'c>) -> Option<ContainerRef<'c>> {
-        let is_unprobed = |it: &ContainerRef<'_>| it.readiness.is_none() && it.startup.is_none();
-        let behind = self.application_behind(front).filter(|it| is_unprobed(&front) && is_unprobed(it));
-        behind.filter(|it| !it.takes_a_proxy() && !self.is_exposed(*it))
+    /// The same where it takes time to start, and no probe of its own waits for that.
+    pub(in crate::cluster) fn unprobed_behind<'c>(&'c self, front: ContainerRef<'c>) -> Option<ContainerRef<'c>> {
+        let is_slow = |it: &ContainerRef<'_>| !it.takes_a_proxy() && !self.starts_at_once(*it);
+        self.application_behind(front).filter(|it| it.readiness.is_none() && it.startup.is_none()).filter(is_slow)
     }
 
-    /// The native sidecars that hand requests on to a container. They stay until it has ended.
-    pub(in crate::cluster) fn native_fronts<'c>(
-        &'c self,
-        container: ContainerRef<'c>,
-    ) -> impl Iterator<Item = ContainerRef<'c>> {
-        let sidecars = self.native_sidecars(container.workload);
-        sidecars.filter(move |front| self.application_behind(*front).is_some_and(|it| it.index == container.index))
+    /// Whether a Service's port leads to a container through a native sidecar, which stays until that one has ended.
+    pub(in crate::cluster) fn leads_through_sidecar(&self, port: &ServicePort, container: ContainerRef<'_>) -> bool {
+        let mut sidecars = self.native_sidecars(container.workload);
+        !container.native && sidecars.any(|front| declares(front, port) && self.hands_on(front, container))
+    }
+
+    /// Whether clients reach a container in that way alone. It may listen where no probe of the kubelet's gets to.
+    pub fn is_behind_sidecar(&self, container: ContainerRef<'_>, service: Of<'_, Service>) -> bool {
+        self.client_ports(service).any(|port| self.leads_through_sidecar(port, container))
+            && !self.client_ports(service).any(|port| declares(container, port))
     }
 
     fn only_application_beside<'c>(&'c self, front: ContainerRef<'c>) -> Option<ContainerRef<'c>> {
@@ -59,17 +60,16 @@ impl Cluster<'_> {
         let has = |it: ContainerRef<'_>, port: i64| {
             it.ports.iter().any(|own| own.port.known() == Some(&port)) || probes(it, &PortRef::Number(port))
         };
-        let flags = front.words().flatten().filter(|word| word.starts_with("--upstream"));
+        let words = || front.words().flatten();
+        let apart = words().zip(words().skip(1)).filter(|(flag, _)| *flag == "--upstream").map(|(_, value)| value);
+        let flags = words().filter(|word| word.starts_with("--upstream")).chain(apart);
         let variables = front.env.iter().filter(|it| it.name.contains("UPSTREAM")).filter_map(|it| it.value.as_deref());
         let (told, passes): (Vec<_>, _) = (flags.chain(variables).collect(), self.passes_of(front));
         let is_of_other = |text: &&str| text.contains("unix:") || local_ports(text).any(|port| !has(front, port));
-        let is_asked = || {
-            let action = behind.readiness.as_ref().and_then(|probe| probe.action.as_ref());
-            action.is_some_and(|it| !matches!(it.value, Action::Exec { .. }))
-        };
+        let is_guessed = || told.is_empty() && passes.is_empty() && looks_like_upstream(behind, front);
         // Another image may hold its upstream itself.
         let needs_one =
-            told.iter().any(is_of_other) || is_proxy(front) && (passes.iter().any(is_of_other) || is_asked());
+            told.iter().any(is_of_other) || is_proxy(front) && (passes.iter().any(is_of_other) || is_guessed());
         told.iter().chain(&passes).copied().flat_map(local_ports).any(|port| has(behind, port))
             || needs_one && self.only_application_beside(front).is_some_and(|it| it.index == behind.index)
     }
@@ -93,9 +93,25 @@ impl ContainerRef<'_> {
         match self.words().next() {
             // Workers borrow its image.
             Some(program) => program.is_some_and(is_fpm) || says(SERVERS) && says(&["unix:", ".sock"]),
-            None => self.container.image().into_iter().chain([self.name()]).any(is_fpm),
+            None => {
+                is_fpm(self.name()) || self.container.image().is_some_and(is_fpm) && !is_called_a_worker(self.name())
+            }
         }
     }
+}
+
+/// Whether a container may answer for a proxy whose settings are out of sight. One that shares a volume with it may only
+/// bring the files that it serves.
+fn looks_like_upstream(container: ContainerRef<'_>, proxy: ContainerRef<'_>) -> bool {
+    let is_for_requests = |port: &ContainerPort| {
+        is_for_work(port)
+            && matches!(port.port.known(), Some(80 | 1024..))
+            && port.protocol.known().is_none_or(|it| it == "TCP")
+    };
+    let action = container.readiness.as_ref().and_then(|probe| probe.action.as_ref());
+    let is_asked = action.is_some_and(|it| !matches!(it.value, Action::Exec { .. }));
+    let shares = container.mounts.iter().any(|own| proxy.mounts.iter().any(|it| it.volume == own.volume));
+    container.takes_a_proxy() || !shares && (is_asked || container.ports.iter().any(is_for_requests))
 }
 
 fn is_proxy(container: ContainerRef<'_>) -> bool {

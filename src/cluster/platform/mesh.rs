@@ -148,15 +148,10 @@ impl Cluster<'_> {
         }
     }
 
-    /// The regular container whose preStop hook delays SIGTERM the longest, but for the proxies themselves.
+    /// The regular container that serves on the longest, but for the proxies themselves.
     pub fn slowest_to_stop<'c>(&'c self, workload: WorkloadRef<'c>) -> Option<(ContainerRef<'c>, Duration)> {
-        let containers = self.containers(workload).filter(|container| {
-            !matches!(container.name(), "istio-proxy" | "linkerd-proxy")
-                && self.hook_of(*container).is_some_and(|hook| hook.ineffective.is_none())
-        });
-        let delays = containers.filter_map(|container| Some((container, self.hook_of(container)?.delay.lower)));
-        // One that never ends is a matter of its own.
-        delays.filter(|(_, delay)| !delay.is_zero() && *delay < Duration::MAX).max_by_key(|(_, delay)| *delay)
+        let containers = self.containers(workload).filter(|it| !matches!(it.name(), "istio-proxy" | "linkerd-proxy"));
+        containers.filter_map(|it| Some((it, self.serves_for(it)?))).max_by_key(|(_, delay)| *delay)
     }
 
     /// Whether a proxy that serves for so long is only ended by SIGKILL.

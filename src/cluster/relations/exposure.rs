@@ -118,9 +118,10 @@ impl Cluster<'_> {
     fn exposure_of_container<'c>(&'c self, container: ContainerRef<'c>) -> Option<Exposure<'c>> {
         let workload = container.workload;
         let nearest = |container| {
-            self.nearest(workload, |service| {
-                self.is_target(container, service) && !self.is_strange_to(workload, service)
-            })
+            let leads = |service| self.is_target(container, service) && !self.is_strange_to(workload, service);
+            let direct =
+                self.nearest(workload, |service| leads(service) && !self.is_behind_sidecar(container, service));
+            direct.or_else(|| self.native_sidecars(workload).next().and_then(|_| self.nearest(workload, leads)))
         };
         if container.native {
             return nearest(container);
@@ -269,7 +270,7 @@ impl Cluster<'_> {
     /// that of the one that is probed on it; else of the only regular one that may have it.
     fn resolves_to(&self, port: &ServicePort, container: ContainerRef<'_>) -> bool {
         if declared(container, port).any(|declared| !self.is_taken(container, declared))
-            || self.native_fronts(container).any(|front| declares(front, port))
+            || self.leads_through_sidecar(port, container)
         {
             return true;
         }

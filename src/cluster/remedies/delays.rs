@@ -31,10 +31,11 @@ impl Cluster<'_> {
                 format!("let a command take the place of the hook's request, which waits {delay} s and then sends it")
             }
         };
-        match self.short_grace(container, delay) {
+        let advice = match self.short_grace(container, delay) {
             Some(enough) => format!("{hook}, and set `terminationGracePeriodSeconds: {enough}`"),
             None => hook,
-        }
+        };
+        self.with_siblings(advice, container, delay)
     }
 
     /// The same for a delay that must not be shorter than another one.
@@ -50,15 +51,19 @@ impl Cluster<'_> {
         if !self.has_hook(container) {
             return self.advise_delay(container, delay);
         }
+        let raise = format!("raise the delay to {delay} s");
+        let advice = match self.short_grace(container, delay) {
+            Some(enough) => format!("{raise}, and `terminationGracePeriodSeconds` to {enough}"),
+            None => raise,
+        };
+        self.with_siblings(advice, container, delay)
+    }
+
+    /// Advice on a container's hook, with the others of its pod that it may need until the delay is over.
+    fn with_siblings(&self, advice: String, container: ContainerRef<'_>, delay: i64) -> String {
         let siblings = self.gone_before(container, Duration::from_secs(delay.unsigned_abs()));
         let names: Vec<String> = siblings.map(|other| format!("`{}`", other.name())).collect();
-        let too = if names.is_empty() { String::new() } else { format!(", here and for {}", names.join(" and ")) };
-        match self.short_grace(container, delay) {
-            Some(enough) => {
-                format!("raise the delay to {delay} s{too}, and `terminationGracePeriodSeconds` to {enough}")
-            }
-            None => format!("raise the delay to {delay} s{too}"),
-        }
+        if names.is_empty() { advice } else { format!("{advice}; let {} wait as long", names.join(" and ")) }
     }
 
     /// How a hook's command comes to wait: by what is wrong with it, or by a `sleep` in front.
@@ -119,7 +124,7 @@ impl Cluster<'_> {
         let is_chosen = (is_written || names_stop_time(container) || self.keeps_data(container.workload))
             && (DEFAULT_GRACE_PERIOD..GENEROUS).contains(&grace.seconds)
             && self.stop_time(container).is_none()
-            && !self.containers(container.workload).any(|other| self.has_hook(other));
+            && !self.containers(container.workload).any(|it| self.has_hook(it) || self.serves_for(it).is_some());
         let least = if is_chosen { grace.seconds.saturating_add(delay) } else { least };
         let waiting = self.gone_before(container, Duration::from_secs(delay.unsigned_abs())).chain([container]);
         let enough = waiting.map(|it| self.grace_after(it, delay)).fold(least, i64::max);

@@ -4,7 +4,7 @@ use foldhash::HashMap;
 
 use crate::cluster::numbers::probing::{OTHER_PROTOCOLS, Protocol, is_other_protocol};
 use crate::cluster::numbers::sibling::is_for_work;
-use crate::cluster::relations::exposure::{declares, is_port, probes};
+use crate::cluster::relations::exposure::{is_port, probes};
 use crate::cluster::relations::ports::speaks;
 use crate::cluster::{Cluster, ContainerRef, Distance, Of, WorkloadRef};
 use crate::model::{Action, Container, ContainerPort, Field, PortRef, Probe, Service, ServicePort};
@@ -37,9 +37,14 @@ impl Cluster<'_> {
 
     /// How to find out whether a container answers a Service's requests, in one step.
     pub fn readiness_advice(&self, container: ContainerRef<'_>, service: Of<'_, Service>) -> String {
+        // That one may listen on the loopback address alone.
+        if let Some(behind) = self.unprobed_behind(container) {
+            let name = behind.name();
+            return format!(
+                "add a `readinessProbe` with a request that it hands on to `{name}` without a login; a `tcpSocket` succeeds before that can answer"
+            );
+        }
         let ports = self.client_ports(service).filter(|port| speaks(&port.protocol, "TCP"));
-        let pod = || self.containers(container.workload).chain(self.native_sidecars(container.workload));
-        let ports = ports.filter(|port| declares(container, port) || !pod().any(|other| declares(other, port)));
         let targets = ports.filter_map(|port| Some((target(container.container, port)?, Some(port))));
         // What the container does not declare may be the port of another one.
         let target = targets.min_by_key(|((declared, _), _)| declared.is_none());
