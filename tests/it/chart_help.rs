@@ -473,3 +473,15 @@ fn a_hook_of_the_chart_that_waits_for_its_seconds_is_advised_first() {
         advises(&chart, "missing-prestop-delay", "switch on the one that the chart has: `pause` adds it");
     }
 }
+
+#[test]
+fn a_hook_for_the_start_is_not_advised_as_a_delay() {
+    let Some((chart, write)) = begin_chart("") else { return };
+    write("values.yaml", "warms: false\n");
+    write(
+        "templates/web.yaml",
+        &web_with("{{- if .Values.warms }}\nlifecycle: {postStart: {sleep: {seconds: 5}}}\n{{- end }}"),
+    );
+    let report = report(chart.path(), &["--select=missing-prestop-delay"]);
+    assert!(report["diagnostics"][0]["help"].as_str().unwrap().starts_with("add `lifecycle"), "{report}");
+}

@@ -222,7 +222,9 @@ impl Carrier<'_> {
                 && if is_object {
                     self.may_guard(offer.template, built)
                 } else {
-                    is_here && (!OF_CONTAINERS.contains(&&*offer.adds) || follows(text, place, offer.template))
+                    is_here
+                        && (!OF_CONTAINERS.contains(&&*offer.adds) || follows(text, place, offer.template))
+                        && !(offer.adds == "lifecycle" && only_starts(text, offer.template))
                 }
         };
         // The templates of one part of a chart are called alike.
@@ -291,6 +293,14 @@ fn follows(text: &str, item: Span, place: Span) -> bool {
     let Some(between) = text.get(item.start as usize..place.start as usize) else { return false };
     let begins_item = |line: &str| line.trim_start().starts_with("- ") && indentation(line) < column;
     !between.lines().skip(1).any(begins_item)
+}
+
+/// Whether the `lifecycle` at a place of a template begins with `postStart`, and no `preStop` follows.
+fn only_starts(template: &str, place: Span) -> bool {
+    let block = template.get(place.start as usize..).and_then(|rest| rest.split("lifecycle:").nth(1));
+    block.is_some_and(|it| {
+        it.trim_start_matches([' ', '\r', '\n', '{']).starts_with("postStart") && !it.contains("preStop")
+    })
 }
 
 #[cfg(test)]
