@@ -27,9 +27,12 @@ impl Cluster<'_> {
         self.containers(front.workload).find(|it| it.index != front.index && self.hands_on(front, *it))
     }
 
-    /// The same where it takes time to start, and no probe of its own waits for that.
+    /// The same where it starts later than the proxy, and no probe of its own waits for that.
     pub(in crate::cluster) fn unprobed_behind<'c>(&'c self, front: ContainerRef<'c>) -> Option<ContainerRef<'c>> {
-        let is_slow = |it: &ContainerRef<'_>| !it.takes_a_proxy() && !self.starts_at_once(*it);
+        let is_fpm = || self.passes_of(front).iter().any(|it| it.contains("fastcgi"));
+        let is_slow = |it: &ContainerRef<'_>| {
+            self.starts_at_once(front) && !self.starts_at_once(*it) && !it.takes_a_proxy() && !is_fpm()
+        };
         self.application_behind(front).filter(|it| it.readiness.is_none() && it.startup.is_none()).filter(is_slow)
     }
 

@@ -37,12 +37,10 @@ impl Cluster<'_> {
 
     /// How to find out whether a container answers a Service's requests, in one step.
     pub fn readiness_advice(&self, container: ContainerRef<'_>, service: Of<'_, Service>) -> String {
-        // That one may listen on the loopback address alone.
+        // The kubelet asks at the pod's address.
         if let Some(behind) = self.unprobed_behind(container) {
-            let name = behind.name();
-            return format!(
-                "add a `readinessProbe` with a request that it hands on to `{name}` without a login; a `tcpSocket` succeeds before that can answer"
-            );
+            let how = "an `exec`, if that listens on localhost or a socket alone";
+            return format!("add a `readinessProbe` to `{}`, which answers for it: {how}", behind.name());
         }
         let ports = self.client_ports(service).filter(|port| speaks(&port.protocol, "TCP"));
         let targets = ports.filter_map(|port| Some((target(container.container, port)?, Some(port))));
