@@ -466,6 +466,22 @@ fn values_for_production_count_by_their_name() {
 }
 
 #[test]
+fn values_for_production_may_lie_beside_the_only_chart() {
+    for chart in ["deploy/web", "deploy/charts/web"] {
+        let Some((project, write)) = begin_chart(chart) else { return };
+        let web = served("  replicas: 3\n  strategy: {type: {{ .Values.type }} }\n");
+        write(&format!("{chart}/templates/web.yaml"), &web);
+        write(&format!("{chart}/values.yaml"), "type: RollingUpdate\n");
+        write("deploy/values-prod.yaml", "type: Recreate\ngrafana: {}\nloki: {}\n");
+        assert_eq!(severities(&project, "recreate-downtime"), [""; 0], "they are for another chart");
+        write("deploy/values-prod.yaml", "type: Recreate\n");
+        assert_eq!(severities(&project, "recreate-downtime"), ["error"]);
+        write(&format!("{chart}2/Chart.yaml"), "apiVersion: v2\nname: web2\nversion: 1.0.0\n");
+        assert_eq!(severities(&project, "recreate-downtime"), [""; 0], "they may be for either");
+    }
+}
+
+#[test]
 fn templates_may_lie_in_another_folder_of_that_name() {
     let Some((project, write)) = begin_chart("") else { return };
     std::fs::create_dir_all(project.path().join("templates/web/templates")).unwrap();
