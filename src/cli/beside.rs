@@ -72,11 +72,16 @@ fn old_clusters(files: Vec<PathBuf>) -> impl Fn(&str) -> Option<Version> {
     let promised = |folder: &Path| versions::promised(&read(&folder.join("README.md"))?);
     let made = move |file: &PathBuf| {
         let folder = file.parent()?;
-        Some(if file.ends_with(CHART) {
-            (promised(folder)?, folder.to_owned())
+        let version = if file.ends_with(CHART) {
+            if let Some(version) = promised(folder) {
+                return Some((version, folder.to_owned()));
+            }
+            versions::of_old_webhook(&read(&folder.join("values.yaml"))?)
         } else {
-            (versions::too_old(&read(file)?)?, context_of(folder)?)
-        })
+            let text = read(file)?;
+            versions::too_old(&text).or_else(|| versions::of_old_webhook(&text))
+        };
+        Some((version?, context_of(folder)?))
     };
     let all = LazyLock::new(move || files.iter().filter_map(made).collect::<BTreeSet<_>>());
     // The walk leaves out hidden files.

@@ -29,6 +29,7 @@ pub(super) fn may_make_cluster(name: &str) -> bool {
             matches!(stem, "cluster" | "cluster-config")
                 || stem.starts_with("eks")
                 || stem.contains("cluster-autoscaler")
+                || has(&["castai"])
         }
         _ => false,
     }
@@ -46,6 +47,13 @@ pub(super) fn too_old(text: &str) -> Option<Version> {
         with_minor(value.trim_start_matches([' ', '"', '\'', '=', ':', 'v']).strip_prefix("1.")?)
     });
     versions.find(|version| !Feature::NativeSleep.is_in(*version))
+}
+
+/// The last version that is known to a webhook which a text names. It drops the fields of later ones from each pod.
+/// Source: deliowales/helm-charts-public `charts/go/values.yaml`, of CAST AI's up to 0.31.
+pub(super) fn of_old_webhook(text: &str) -> Option<Version> {
+    let names = ["castai-pod-node-lifecycle", "pod-node-lifecycle.cast.ai/"];
+    names.iter().any(|name| text.contains(name)).then_some(Version::new(1, 28))
 }
 
 /// The oldest version that a README allows, if that has no `preStop.sleep`: "Kubernetes 1.23+".

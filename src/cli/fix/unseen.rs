@@ -30,9 +30,6 @@ use crate::rule::Group;
 /// How the names of such files end, unless they are templates, scripts or pipelines.
 const ENDINGS: &[&str] = &["yaml", "yml", "tf", "tfvars", "hcl"];
 
-/// Source: deliowales/helm-charts-public `charts/go/values.yaml`, of versions up to 0.31.
-const OLD_WEBHOOKS: &[&str] = &["castai-pod-node-lifecycle", "pod-node-lifecycle.cast.ai/"];
-
 /// Such files, by the repositories that they are in.
 pub(super) struct Unseen<'s> {
     settings: &'s Settings,
@@ -130,7 +127,7 @@ fn changes_in(top: &Path, rendered: &BTreeSet<PathBuf>, known: &BTreeSet<&Path>)
         let is_rendered = rendered.contains(&file);
         let hook = (!is_rendered || is_kustomization(&name)).then(|| stray_hook(&file, &path(&file), &text)).flatten();
         let patch = (!known.contains(&*file)).then(|| unread_patch(&file, &text)).flatten();
-        let webhook = OLD_WEBHOOKS.iter().any(|name| text.contains(name)).then_some(Effect::OldWebhook);
+        let webhook = versions::of_old_webhook(&text).map(|_| Effect::OldWebhook);
         let of_whole = [versions::too_old(&text).map(Effect::Cluster), webhook, hook, patch];
         changes.extend(of_whole.into_iter().flatten().map(|effect| Change { file: path(&file), effect }));
         if file.extension().is_some_and(|ending| ending == "tf") {
