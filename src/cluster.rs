@@ -146,6 +146,8 @@ pub struct Cluster<'o> {
     namesakes: OnceLock<Namesakes>,
     /// The Services that admission webhooks ask.
     asked_by_webhooks: OnceLock<HashSet<u32>>,
+    /// The workloads whose pods have to pass their own webhook.
+    blocked_by_webhooks: OnceLock<HashSet<u32>>,
     /// What readiness probes ask of which program.
     probed_programs: OnceLock<remedies::readiness::ProbedPrograms>,
     /// The Namespaces, by their names.
@@ -317,6 +319,7 @@ impl<'o> Cluster<'o> {
             reliances: objects.iter().map(|_| OnceLock::new()).collect(),
             namesakes: OnceLock::new(),
             asked_by_webhooks: OnceLock::new(),
+            blocked_by_webhooks: OnceLock::new(),
             probed_programs: OnceLock::new(),
             namespaces: OnceLock::new(),
             is_chart: false,

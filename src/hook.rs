@@ -63,6 +63,23 @@ pub fn evaluate_in(handler: &Handler<'_>, around: &Surroundings<'_, '_>) -> Hook
     }
 }
 
+/// For how long a command would delay at least, were it not for a mistake in how it is written.
+pub(crate) fn meant_delay(command: &[&str], mistake: &Ineffective) -> Duration {
+    let in_shell =
+        |script: &str| vec!["sh".to_owned(), "-c".to_owned(), script.trim_end_matches([' ', '&']).to_owned()];
+    let meant = match mistake {
+        Ineffective::SplitScript { script, rest } => in_shell(&format!("{script} {}", rest.join(" "))),
+        Ineffective::ShellSyntaxWithoutShell { .. } => {
+            split_words(command).unwrap_or_else(|| in_shell(&join_words(command)))
+        }
+        Ineffective::BackgroundedDelay { command } => in_shell(command),
+        _ => return Duration::ZERO,
+    };
+    let command: Vec<&str> = meant.iter().map(String::as_str).collect();
+    let delay = evaluate(&Handler::Exec { command: &command }, &|_| Variable::Opaque).delay.lower;
+    if delay == Duration::MAX { Duration::ZERO } else { delay }
+}
+
 fn exec(command: &[&str], mut machine: Machine) -> Effect {
     if command.first().is_none_or(|first| first.trim().is_empty()) {
         return Effect::failing(Ineffective::Empty);

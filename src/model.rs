@@ -29,6 +29,7 @@ mod spelling;
 mod webhook;
 mod workload;
 
+pub(crate) use config_map::PASSES;
 pub use config_map::{ConfigMap, ConfigVolume, tells_stop_time};
 pub use decode::{DROPPED, REQUIRED};
 pub use delivery::{ArgoSync, Delivery, Folder, Kept};

@@ -16,6 +16,7 @@ use std::time::Duration;
 
 use crate::cluster::platform::alone::is_manager;
 use crate::cluster::{Cluster, ContainerRef, Feature, Of, StrategyKind, WorkloadRef, whole_seconds};
+use crate::hook::meant_delay;
 use crate::model::{
     Action, Amount, Autoscaler, AutoscalerKind, Expression, Field, Operator, Problem, ProblemKind, Selector, Spanned,
     Storage, WorkloadKind,
@@ -109,6 +110,11 @@ impl Cluster<'_> {
         self.misspelled_fields().any(|it| workload.object.span.contains(it.span) && names(&it.message))
     }
 
+    /// Whether there is any such field within a place.
+    pub(super) fn has_misspelled_field_in(&self, place: Span) -> bool {
+        self.misspelled_fields().any(|it| place.contains(it.span))
+    }
+
     /// Whether a field of a container has to be moved first: it may be the hook.
     fn has_misplaced_field(&self, container: ContainerRef<'_>) -> bool {
         self.misspelled_fields().any(|problem| problem.repair.is_none() && container.span.contains(problem.span))
@@ -145,6 +151,23 @@ impl Cluster<'_> {
         let Some(Action::Exec { command }) = container.pre_stop() else { return None };
         (self.ineffective(container).is_none() || !self.hook_may_cost_data(container))
             .then(|| repair.splice(command.span, words, by))
+    }
+
+    /// A step by which a hook comes to run as it was meant, with the grace period that it needs then: in words, and as a change.
+    pub fn with_time_for_hook(
+        &self,
+        container: ContainerRef<'_>,
+        step: String,
+        repair: Option<Repair>,
+    ) -> (String, Option<Repair>) {
+        let meant = self.ineffective(container).map(|why| whole_seconds(meant_delay(&self.hook_words(container), why)));
+        match meant.filter(|delay| *delay > 0).and_then(|delay| self.short_grace(container, delay)) {
+            Some(enough) => (
+                format!("{step}, and set `{GRACE}: {enough}`"),
+                repair.and_then(|repair| self.with_grace(repair, container.workload, enough)),
+            ),
+            None => (step, repair),
+        }
     }
 
     /// Whether a hook does more than to sleep in a pod with data: it may leave its cluster, or tidy up. No fix lets such a one run

@@ -26,6 +26,10 @@ pub struct ConfigVolume {
     pub executable: bool,
 }
 
+/// The words with which nginx, Apache and Caddy name an upstream.
+pub(crate) const PASSES: &[&str] =
+    &["ProxyPass", "fastcgi_pass", "grpc_pass", "php_fastcgi", "proxy_pass", "reverse_proxy", "uwsgi_pass"];
+
 /// What ConfigMaps say that is of interest: a few words of programs' settings.
 const WORDS: &[&str] = &[
     "grace",
@@ -78,11 +82,6 @@ const WORDS: &[&str] = &[
     "LIQUIBASE",
     // Where nginx says that it runs.
     "nginx.pid",
-    // Where a proxy hands requests on to.
-    "_pass",
-    "ProxyPass",
-    "reverse_proxy",
-    "php_fastcgi",
     // Where PostgreSQL keeps its data.
     "PGDATA",
 ];
@@ -90,6 +89,6 @@ const WORDS: &[&str] = &[
 /// Whether a ConfigMap's text may tell a program how to stop, who votes with it, where its data are, or that it is
 /// alone. Others are not read.
 pub fn tells_stop_time(text: &str) -> bool {
-    static FINDERS: LazyLock<Vec<Finder<'_>>> = LazyLock::new(|| WORDS.iter().map(Finder::new).collect());
+    static FINDERS: LazyLock<Vec<Finder<'_>>> = LazyLock::new(|| WORDS.iter().chain(PASSES).map(Finder::new).collect());
     FINDERS.iter().any(|word| word.find(text.as_bytes()).is_some())
 }

@@ -25,7 +25,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         let mut finding = match needed {
             Some(needed) => finding
                 .help(format!(
-                    "write `terminationGracePeriodSeconds: {needed}` or more: the default is too short for its hook"
+                    "write `terminationGracePeriodSeconds: {needed}` or more: the default is too short for it to stop"
                 ))
                 .repair(cluster.raise_grace(workload, needed.unsigned_abs()).map(|repair| repair.risky_if(true))),
             None => finding

@@ -47,7 +47,10 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
             .help(if object.metadata.vendored {
                 NEWER.to_owned()
             } else {
-                format!("write `apiVersion: {instead}`{}", changes(object.object, api_version))
+                format!(
+                    "write `apiVersion: {instead}`{}",
+                    changes(object.object, api_version, cluster.has_one_data_folder(object))
+                )
             }),
             Unserved::NotYet(since, instead) => Finding::at(
                 object.api_version_place(),
@@ -98,7 +101,7 @@ fn of_other_kinds(cluster: &Cluster) -> impl Iterator<Item = Finding> {
 
 /// What else is different in the version of today.
 /// Source: <https://kubernetes.io/docs/reference/using-api/deprecation-guide/>
-fn changes(object: &Object, api_version: &str) -> Cow<'static, str> {
+fn changes(object: &Object, api_version: &str, has_data: bool) -> Cow<'static, str> {
     if let Body::Route(route) = &object.body {
         return of_ingress(route).into();
     }
@@ -111,6 +114,8 @@ fn changes(object: &Object, api_version: &str) -> Cow<'static, str> {
             && workload.strategy.block.is_none();
         let strategy = if waited {
             "; its default `updateStrategy` was `OnDelete`, and is `RollingUpdate`"
+        } else if let_one_go && has_data {
+            "; write `strategy: {type: Recreate}` with that: its data folder is for one server"
         } else if let_one_go {
             "; if an old pod has to make room for a new one, write its old default, `maxUnavailable: 1`"
         } else {

@@ -49,7 +49,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
             let limit = workload.backoff_limit.place().unwrap_or(place);
             finding = finding.because(limit, "no second try");
             // Who starts it by hand looks after it.
-            if !cluster.is_started_by_hand(workload) && !comes_again {
+            if !workload.is_started_by_hand() && !comes_again {
                 finding = finding.severity(Severity::Warning);
             }
         }

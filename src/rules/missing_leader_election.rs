@@ -4,14 +4,16 @@ use crate::words::all_pods;
 
 pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
     for workload in cluster.workloads() {
-        let Some(numbers) = cluster.rollouts_of(workload).max_by_key(|numbers| numbers.replicas) else { continue };
-        if numbers.surge == 0 && numbers.replicas == 1 {
+        let rolling = cluster.rollouts_of(workload).map(|numbers| (numbers.replicas, numbers.surge)).max();
+        let at_once = || Some((cluster.replicas_of(workload).lowest.filter(|_| workload.is_replicated())?, 0));
+        let Some((replicas, surge)) = rolling.or_else(at_once) else { continue };
+        if surge == 0 && replicas <= 1 {
             continue;
         }
         for obstacle in cluster.obstacles(workload).into_iter().filter(|obstacle| matches!(obstacle.need, Need::Lead)) {
             let title = workload.title();
-            let finding = if numbers.replicas > 1 {
-                let pods = all_pods(numbers.replicas);
+            let finding = if replicas > 1 {
+                let pods = all_pods(replicas);
                 let harm = format!("{pods} of {title} act at once, each against the others");
                 // Who asks for several has often changed the default of the flag.
                 if cluster.is_told_not_to_elect(workload) {
@@ -28,7 +30,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
             out.push(
                 finding
                     .label("elects no leader")
-                    .help(cluster.election_advice(workload, numbers.replicas))
+                    .help(cluster.election_advice(workload, replicas))
                     .about(workload.subject()),
             );
         }

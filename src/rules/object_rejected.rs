@@ -139,6 +139,14 @@ fn finding(cluster: &Cluster, workload: WorkloadRef<'_>, rejection: &Rejection<'
         .label("no valid name")
         .help("write a name of up to 15 small letters, digits and dashes, wherever the port is named"),
         Rejection::Name(name) => misnamed(&refused, name),
+        Rejection::Required(it) => Finding::at(it.place, format!("{refused}: {} has no `{}`", it.owner, it.field))
+            .label(format!("no `{}`", it.field))
+            .help(it.help),
+        Rejection::Scheme(scheme) => {
+            Finding::at(scheme.span, format!("{refused}: there is no scheme `{}`", scheme.value))
+                .label("not in capitals")
+                .help(format!("write `scheme: {}`", scheme.to_ascii_uppercase()))
+        }
         Rejection::NoVolume(container, volume, near) => {
             let name = &volume.value;
             let message =

@@ -128,7 +128,7 @@ fn report(
     let autoscaled = numbers.matched.iter().any(
         |matched| matches!(matched.floor, Floor::Autoscaler(autoscaler) if autoscaler.max.known() != Some(&matched.pods)),
     );
-    let sometimes = (autoscaled || only_at_minimum) && !budget.blocks_always();
+    let sometimes = (autoscaled || only_at_minimum) && !budget.blocks_always() && !cluster.blocks_at_maximum(budget);
     let on_demand = numbers.matched.iter().all(starts_on_demand);
     if let [only @ Matched { pods: 1, .. }] = numbers.matched.as_slice()
         && matches!(amount.value, Amount::Count(_))

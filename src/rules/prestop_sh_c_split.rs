@@ -8,6 +8,8 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         let Some(Ineffective::SplitScript { script, rest }) = cluster.ineffective(container) else { continue };
         let place = container.hook_place().unwrap_or_else(|| container.title());
         let words: Vec<&str> = std::iter::once(script).chain(rest).map(String::as_str).collect();
+        let step = format!("write the script as one word: `{:?}`", hook::join_words(&words));
+        let (help, repair) = cluster.with_time_for_hook(container, step, joined(cluster, container));
         let mut finding = Finding::at(
             place,
             format!(
@@ -17,8 +19,8 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
             ),
         )
         .label(format!("only `{script}` is run"))
-        .help(format!("write the script as one word: `{:?}`", hook::join_words(&words)))
-        .repair(joined(cluster, container))
+        .help(help)
+        .repair(repair)
         .about(container.subject());
         finding.timeline = cluster.timeline(container);
         out.push(finding);

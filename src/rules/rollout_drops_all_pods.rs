@@ -71,7 +71,9 @@ fn all_nodes(cluster: &Cluster, workload: WorkloadRef<'_>) -> Option<Finding> {
     // New managers of Longhorn wait until all old ones are gone. Source: longhorn/charts issue 245.
     let has_to =
         || cluster.containers(workload).any(|it| it.image().is_some_and(|image| image.contains("longhorn-manager")));
-    (all && cluster.strategy_of(workload) == StrategyKind::Rolling && !has_to()).then(|| {
+    // A surge, which `daemonset-node-gap` asks for, cures both.
+    let needs_surge = || cluster.node_gap(workload).is_some_and(|gap| gap.obstacle.is_none());
+    (all && cluster.strategy_of(workload) == StrategyKind::Rolling && !has_to() && !needs_surge()).then(|| {
         let finding = Finding::at(
             amount.place(),
             format!("a rolling update of {} may stop its pods on all nodes at once", workload.title()),

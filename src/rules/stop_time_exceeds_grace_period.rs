@@ -28,10 +28,12 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         let mut finding = Finding::at(place, message)
             .label(if stop.elsewhere { format!("{} s", grace.seconds) } else { seconds(stop.time) })
             .about(container.subject());
+        let later = cluster.grace_once_delayed(container).filter(|more| more.unsigned_abs() > enough);
+        let later = later.map_or(String::new(), |more| format!("; with a preStop delay it needs {more}"));
         finding = match cluster.leave_spot(container.workload, whole_seconds(ends)) {
             Some(elsewhere) => finding.help(elsewhere),
             None => finding
-                .help(format!("set `terminationGracePeriodSeconds: {enough}`, or let it take less time"))
+                .help(format!("set `terminationGracePeriodSeconds: {enough}`, or let it take less time{later}"))
                 .repair(cluster.raise_grace(container.workload, enough)),
         };
         if stop.elsewhere {

@@ -8,10 +8,11 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         let name = webhook.name.known().map_or("", String::as_str);
         let is_all = !cluster.has_running_peer(workload);
         let alone = is_all && cluster.replicas_of(workload).lowest == Some(1);
-        let recreates = is_all && cluster.strategy_of(workload) == StrategyKind::Recreate;
+        let recreates = is_all
+            && (cluster.strategy_of(workload) == StrategyKind::Recreate || cluster.stops_all_to_update(workload));
         let once = match (alone, recreates) {
             (true, _) => "its only pod is gone",
-            (false, true) => "an update has stopped all its pods, as `Recreate` does",
+            (false, true) => "an update has stopped all its pods, as its strategy allows",
             (false, false) => "all its pods are gone",
         };
         let refuses = if found.at_binding { "refuses a node to" } else { "refuses" };

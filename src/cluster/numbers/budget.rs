@@ -132,6 +132,12 @@ impl Cluster<'_> {
         }
     }
 
+    /// Whether a budget allows no eviction even with as many pods as autoscalers may ask for.
+    pub fn blocks_at_maximum(&self, budget: Of<'_, Budget>) -> bool {
+        let most = self.budget_numbers(budget, |workload| Some(self.most_replicas(workload)?.0));
+        most.is_some_and(|numbers| numbers.allowed == 0)
+    }
+
     /// What a budget comes to when every workload has its declared replicas, or its autoscaler's minimum where that is more.
     pub fn budget_as_declared<'c>(&'c self, budget: Of<'c, Budget>) -> Option<BudgetNumbers<'c>> {
         self.budget_numbers(budget, |workload| {

@@ -60,7 +60,7 @@ pub(in crate::cluster) fn is_counted(workload: WorkloadRef<'_>) -> bool {
 
 /// Whether a workload makes pods, but has no `scale` subresource. That of OpenKruise's DaemonSet depends on its version.
 fn has_no_scale(workload: WorkloadRef<'_>) -> bool {
-    let suspended = workload.suspend.known() == Some(&true) || workload.parallelism.known() == Some(&0);
+    let suspended = workload.is_started_by_hand() || workload.parallelism.known() == Some(&0);
     match workload.kind {
         WorkloadKind::Job | WorkloadKind::CronJob => !suspended,
         WorkloadKind::DaemonSet => true,

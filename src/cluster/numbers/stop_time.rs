@@ -11,6 +11,7 @@ use self::programs::{PROGRAMS, Setting};
 use self::reader::{Reader, Written};
 use self::start::Start;
 use super::own_delay::own_delays;
+use super::shutdown::DEFAULT_GRACE_PERIOD;
 use crate::cluster::platform::image::is_sidecar;
 use crate::cluster::{Cluster, ContainerRef, whole_seconds};
 use crate::source::Span;
@@ -99,11 +100,21 @@ impl Cluster<'_> {
         delay.saturating_add(own.max(self.thresholds.recommended_drain))
     }
 
-    /// The grace period that a container needs whose hook leaves it too little of the default.
+    /// The grace period that a container needs for whose hook or program the default is too short.
     pub fn grace_beyond_default(&self, container: ContainerRef<'_>) -> Option<i64> {
         const LONG: std::ops::Range<u64> = 26..24 * 3600;
-        let takes = self.hook_of(container)?.duration.lower;
-        LONG.contains(&takes.as_secs()).then(|| self.grace_after(container, whole_seconds(takes)))
+        let takes = self.hook_of(container).map(|hook| hook.duration.lower).filter(|it| LONG.contains(&it.as_secs()));
+        takes.map(|takes| self.grace_after(container, whole_seconds(takes))).or_else(|| {
+            let stop = self.stop_time(container)?;
+            let ends = Some(self.stops_after(container, &stop)).filter(|ends| *ends < LONGEST).map(whole_seconds)?;
+            (ends > DEFAULT_GRACE_PERIOD).then(|| ends.saturating_add(self.margin(&stop)))
+        })
+    }
+
+    /// The grace period that a container needs once it has the delay that its clients miss.
+    pub fn grace_once_delayed(&self, container: ContainerRef<'_>) -> Option<i64> {
+        let lacks_one = self.is_exposed(container) && self.stops_too_early(container) && !self.has_hook(container);
+        self.short_grace(container, lacks_one.then(|| self.due_delay(container))?)
     }
 
     fn margin(&self, stop: &StopTime<'_>) -> i64 {

@@ -2,7 +2,7 @@
 
 use crate::cluster::platform::stores::{Data, Store};
 use crate::cluster::{Cluster, Distance, HeldClaim, Of, StrategyKind, WorkloadRef};
-use crate::model::{Amount, PodSpec, Service, Spanned, Storage, Volume, WorkloadKind};
+use crate::model::{Amount, Object, PodSpec, Service, Spanned, Storage, Volume, WorkloadKind};
 use crate::source::Span;
 
 /// Whether two pods of a workload may run at once.
@@ -132,6 +132,12 @@ impl Cluster<'_> {
             _ => !self.asks_for_several(workload),
         };
         obstacles.into_iter().find(is_untried).map_or(Twice::Yes, Twice::Unknown)
+    }
+
+    /// Whether an object makes pods that would all be servers on one data folder.
+    pub fn has_one_data_folder(&self, object: Of<'_, Object>) -> bool {
+        let obstacle = self.workload(object.id).and_then(|workload| self.may_run_twice(workload).obstacle());
+        obstacle.is_some_and(|it| matches!(it.need, Need::Folder(_)))
     }
 
     /// Whether something may be the reason that old pods stop first, though several run at once: a volume that an old and

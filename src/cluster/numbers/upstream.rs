@@ -3,17 +3,14 @@
 use super::sibling::is_for_work;
 use crate::cluster::platform::image::{is_sidecar, serves_others, watches};
 use crate::cluster::platform::workers::is_called_a_worker;
-use crate::cluster::relations::exposure::{declares, probes};
+use crate::cluster::relations::exposure::{declares, is_port, probes};
+use crate::cluster::relations::ports::speaks;
 use crate::cluster::{Cluster, ContainerRef, Image, Of};
-use crate::model::{Action, ContainerPort, PortRef, Service, ServicePort};
+use crate::model::{Action, ContainerPort, PASSES, PortRef, Service, ServicePort};
 
 /// The names of images that hold a proxy and no application.
 const PROXIES: &[&str] =
     &["caddy", "envoy", "haproxy", "httpd", "nginx", "nginx-unprivileged", "oauth2-proxy", "openresty", "varnish"];
-
-/// The words with which nginx, Apache and Caddy name an upstream.
-const DIRECTIVES: &[&str] =
-    &["ProxyPass", "fastcgi_pass", "grpc_pass", "php_fastcgi", "proxy_pass", "reverse_proxy", "uwsgi_pass"];
 
 impl Cluster<'_> {
     /// Whether requests of clients reach a container by another one, whatever ports it declares.
@@ -61,28 +58,30 @@ impl Cluster<'_> {
     /// Whether one container is sent to a port of another one, or can mean no other.
     fn hands_on(&self, front: ContainerRef<'_>, behind: ContainerRef<'_>) -> bool {
         let has = |it: ContainerRef<'_>, port: i64| {
-            it.ports.iter().any(|own| own.port.known() == Some(&port)) || probes(it, &PortRef::Number(port))
+            let port = PortRef::Number(port);
+            it.ports.iter().any(|own| is_port(own, &port)) || probes(it, &port)
         };
         let words = || front.words().flatten();
         let apart = words().zip(words().skip(1)).filter(|(flag, _)| *flag == "--upstream").map(|(_, value)| value);
         let flags = words().filter(|word| word.starts_with("--upstream")).chain(apart);
         let variables = front.env.iter().filter(|it| it.name.contains("UPSTREAM")).filter_map(|it| it.value.as_deref());
         let (told, passes): (Vec<_>, _) = (flags.chain(variables).collect(), self.passes_of(front));
-        let is_of_other = |text: &&str| text.contains("unix:") || local_ports(text).any(|port| !has(front, port));
+        let is_of_other =
+            |text: &&str| text.contains("unix:") || local_ports(text).any(|port| port.is_none_or(|it| !has(front, it)));
         let is_guessed = || told.is_empty() && passes.is_empty() && looks_like_upstream(behind, front);
         // Another image may hold its upstream itself.
         let needs_one =
             told.iter().any(is_of_other) || is_proxy(front) && (passes.iter().any(is_of_other) || is_guessed());
-        told.iter().chain(&passes).copied().flat_map(local_ports).any(|port| has(behind, port))
+        told.iter().chain(&passes).copied().flat_map(local_ports).flatten().any(|port| has(behind, port))
             || needs_one && self.only_application_beside(front).is_some_and(|it| it.index == behind.index)
     }
 
     /// The statements that name an upstream in the files of a container.
     fn passes_of(&self, front: ContainerRef<'_>) -> Vec<&str> {
         let files = self.mounted_files(front).into_iter().map(|file| file.text.value.as_str());
-        let lines = files.filter(|text| DIRECTIVES.iter().any(|it| text.contains(it))).flat_map(str::lines);
+        let lines = files.filter(|text| PASSES.iter().any(|it| text.contains(it))).flat_map(str::lines);
         let statements = lines.filter_map(|line| line.split('#').next()).flat_map(|line| line.split([';', '{']));
-        let names_one = |word: &str| word == "server" || DIRECTIVES.contains(&word);
+        let names_one = |word: &str| word == "server" || PASSES.contains(&word);
         statements.filter(|it| it.split_whitespace().next().is_some_and(names_one)).collect()
     }
 }
@@ -107,9 +106,7 @@ impl ContainerRef<'_> {
 /// bring the files that it serves.
 fn looks_like_upstream(container: ContainerRef<'_>, proxy: ContainerRef<'_>) -> bool {
     let is_for_requests = |port: &ContainerPort| {
-        is_for_work(port)
-            && matches!(port.port.known(), Some(80 | 1024..))
-            && port.protocol.known().is_none_or(|it| it == "TCP")
+        is_for_work(port) && matches!(port.port.known(), Some(80 | 1024..)) && speaks(&port.protocol, "TCP")
     };
     let action = container.readiness.as_ref().and_then(|probe| probe.action.as_ref());
     let is_asked = action.is_some_and(|it| !matches!(it.value, Action::Exec { .. }));
@@ -121,8 +118,8 @@ fn is_proxy(container: ContainerRef<'_>) -> bool {
     container.container.image().is_some_and(|image| PROXIES.contains(&Image::parse(image).name))
 }
 
-/// The ports that a text names at the pod's own address.
-fn local_ports(text: &str) -> impl Iterator<Item = i64> {
+/// The ports that a text names at the pod's own address; `None` for one that a variable holds.
+fn local_ports(text: &str) -> impl Iterator<Item = Option<i64>> {
     let behind = ["127.0.0.1:", "localhost:"].into_iter().flat_map(move |host| text.split(host).skip(1));
-    behind.filter_map(|rest| rest.split(|it: char| !it.is_ascii_digit()).next()?.parse().ok())
+    behind.map(|rest| rest.split(|it: char| !it.is_ascii_digit()).next()?.parse().ok())
 }

@@ -1,8 +1,11 @@
 //! What the API server refuses in a workload, beside its update strategy.
 //! Source: kubernetes `pkg/apis/apps/validation/validation.go` and `pkg/apis/core/validation/validation.go`.
 
+mod required;
+
 use std::collections::BTreeSet;
 
+use self::required::Required;
 use crate::cluster::relations::select::{Match, matches};
 use crate::cluster::{Cluster, Distance, Feature, Of, WorkloadRef, port_name_mistake};
 use crate::model::{
@@ -46,6 +49,10 @@ pub enum Rejection<'c> {
     NoRestartPolicy(Span),
     /// Pods that are always made again have an `activeDeadlineSeconds` at this place.
     Deadline(Span),
+    /// A part of its pods lacks a field that has no default.
+    Required(Required),
+    /// The `scheme` of a probe is not in capitals.
+    Scheme(&'c Spanned<String>),
 }
 
 impl Cluster<'_> {
@@ -69,6 +76,7 @@ impl Cluster<'_> {
             found.extend(action_rejections(container));
             found.extend(success_rejections(container));
             found.extend(port_rejections(container));
+            found.extend(required::small_schemes(container).map(Rejection::Scheme));
             found.extend(container.overrun.as_deref().map(|amounts| Rejection::Overrun(container, amounts)));
             found
         });
@@ -81,6 +89,10 @@ impl Cluster<'_> {
         let mut found: Vec<Rejection<'_>> = found.collect();
         if !self.may_be_completed(workload) {
             found.extend(lacks(workload));
+            let is_explained = |it: &Required| {
+                self.has_misspelled_field_in(workload.object.span) || self.awaits_values && it.field == "port"
+            };
+            found.extend(required::missing(&template.spec).filter(|it| !is_explained(it)).map(Rejection::Required));
         }
         found.retain(|rejection| match rejection {
             Rejection::Name(name) => !self.awaits_part(name),

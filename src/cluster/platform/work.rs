@@ -32,6 +32,13 @@ const QUEUES: &[&str] = &[
 /// From how many seconds on a job is long: its work is worth more than to begin anew.
 const LONG: i64 = 1800;
 
+impl WorkloadRef<'_> {
+    /// Whether a job only runs when somebody starts it.
+    pub fn is_started_by_hand(&self) -> bool {
+        self.suspend.known() == Some(&true) || self.schedule.known().is_some_and(|it| never_comes(it))
+    }
+}
+
 impl Cluster<'_> {
     /// The queue by whose length a workload that nobody sends requests to is scaled, up and down.
     pub fn queue_of<'c>(&'c self, workload: WorkloadRef<'c>) -> Option<(Of<'c, Autoscaler>, &'c Trigger)> {
@@ -41,11 +48,6 @@ impl Cluster<'_> {
         let is_fixed = |it: &Of<'c, Autoscaler>| it.minimum().is_some_and(|least| it.max.known() == Some(&least));
         let queue = self.autoscalers_of(workload).filter(|autoscaler| !is_fixed(autoscaler)).find_map(scaled)?;
         self.exposure_of(workload).is_none().then_some(queue)
-    }
-
-    /// Whether a job only runs when somebody starts it.
-    pub fn is_started_by_hand(&self, workload: WorkloadRef<'_>) -> bool {
-        workload.suspend.known() == Some(&true) || workload.schedule.known().is_some_and(|it| never_comes(it))
     }
 
     /// For how many seconds a Job may run, if that is long, and nothing keeps its node from being drained meanwhile.

@@ -73,8 +73,8 @@ impl Cluster<'_> {
                 let servers = workloads.iter().take(FEW).filter(answers).copied();
                 let is_worker = || gets_traffic && self.works_for(**workload, servers);
                 let is_scaled = || self.autoscalers_of(**workload).next().is_some();
-                let has_pods = (self.replicas_of(**workload).lowest != Some(0) || is_scaled())
-                    && workload.suspend.known() != Some(&true);
+                let has_pods =
+                    (self.replicas_of(**workload).lowest != Some(0) || is_scaled()) && !workload.is_started_by_hand();
                 (!workload.is_long_running() || lacks_port || is_worker()) && has_pods
             };
             let workload = workloads.iter().find(other)?;

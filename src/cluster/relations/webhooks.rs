@@ -62,8 +62,17 @@ fn is_of_controller(service: Of<'_, Service>) -> bool {
 impl Cluster<'_> {
     /// The webhooks that pods have to pass which answer them, and which refuse what nobody answers for.
     pub fn self_blocking_webhooks(&self) -> impl Iterator<Item = SelfBlocking<'_>> {
-        let configurations = self.linked(&self.spoken_of.others, webhooks);
-        configurations.flat_map(move |configuration| {
+        self.self_blocking(&self.spoken_of.others)
+    }
+
+    /// Whether no pod of a workload starts once all are gone, as it has to pass their webhook.
+    pub(in crate::cluster) fn blocks_itself(&self, workload: WorkloadRef<'_>) -> bool {
+        let find = || self.self_blocking(&self.all.others).map(|it| it.workload.id).collect();
+        self.blocked_by_webhooks.get_or_init(find).contains(&workload.id) && !self.has_running_peer(workload)
+    }
+
+    fn self_blocking<'c>(&'c self, among: &'c [u32]) -> impl Iterator<Item = SelfBlocking<'c>> {
+        self.linked(among, webhooks).flat_map(move |configuration| {
             // In v1beta1 the default is `Ignore`.
             let refuses = |webhook: &&Webhook| match &webhook.failure_policy {
                 Field::Absent => configuration.object.api_version.value.ends_with("/v1"),
@@ -89,7 +98,8 @@ impl Cluster<'_> {
                     let own_label = workload.body.selector.iter().flat_map(Selector::wanted).find(is_own);
                     // Without a release, Helm takes `default`.
                     let is_of_chart = self.is_chart && namespace == "default";
-                    let has_neighbours = !others.is_empty() || namespace == "default" && !is_of_chart;
+                    let has_neighbours =
+                        !others.is_empty() || namespace == "default" && !is_of_chart || names_namespaces(webhook);
                     SelfBlocking { webhook, workload, namespace, at_binding, has_neighbours, own_label, is_of_chart }
                 })
             })
@@ -174,6 +184,12 @@ impl Cluster<'_> {
 
 fn webhooks(object: &Object) -> Option<&Vec<Webhook>> {
     if let Body::Webhooks(webhooks) = &object.body { Some(webhooks) } else { None }
+}
+
+/// Whether a webhook is only for namespaces that were chosen for it.
+fn names_namespaces(webhook: &Webhook) -> bool {
+    let none = Labels { block: None, entries: Vec::new(), incomplete: false };
+    webhook.namespace_selector.as_ref().is_some_and(|selector| matches(selector, &none) == Match::No)
 }
 
 /// Whether the API server asks about each pod that gets a node. A Binding does not have the labels of its pod.

@@ -48,12 +48,14 @@ impl Cluster<'_> {
             return (format!("{help} as Flagger labels those that serve, with `{PRIMARY}` behind the name"), None);
         }
         let mut selected = workload.body.selector.iter().flat_map(|it| self.neighbours_selected(workload.object, it));
-        if let Some((job, ..)) = selected.find(|(other, ..)| other.is_job()) {
+        let has_own = |other: WorkloadRef<'_>| {
+            other.object.name() != workload.object.name() && self.budgets_of(other).next().is_some()
+        };
+        if let Some((other, ..)) = selected.find(|(other, ..)| other.is_job() || has_own(*other)) {
+            let harm =
+                if other.is_job() { "with them it allows no eviction" } else { "under two budgets no pod may go" };
             return (
-                format!(
-                    "{help}, by a label that those of {} lack, if need be a new one: with them it allows no eviction",
-                    job.title()
-                ),
+                format!("{help}, by a label that those of {} lack, if need be a new one: {harm}", other.title()),
                 None,
             );
         }
@@ -84,7 +86,10 @@ impl Cluster<'_> {
     /// A budget that always lets one pod go, and never two; `None` where its pods cannot be counted or replaced, so that a drain
     /// would wait all the same, and where the only one is meant to stay.
     pub fn one_at_a_time(&self, repair: Repair, budget: Of<'_, Budget>) -> Option<Repair> {
-        let helps = self.counts_pods(budget) && self.held_under(budget).is_none() && !self.keeps_the_only_one(budget);
+        let helps = self.counts_pods(budget)
+            && self.held_under(budget).is_none()
+            && !self.keeps_the_only_one(budget)
+            && !self.keeps_webhook_alive(budget);
         let spec = budget.spec.as_ref().filter(|_| helps)?.span;
         match budget.limit() {
             Limit::MinAvailable(_) => Some(repair.replace(spec, &["minAvailable"], "maxUnavailable", 1)),

@@ -34,6 +34,12 @@ impl Cluster<'_> {
         if let Some(advice) = self.held_under(budget) {
             return advice;
         }
+        if self.keeps_webhook_alive(budget) {
+            return format!(
+                "let its pod start without its own webhook, then write `maxUnavailable: 1`{}: so far none would follow it",
+                self.without_minimum(budget)
+            );
+        }
         let only = if let [only] = numbers.matched.as_slice() { Some(only) } else { None };
         if self.workloads_of_budget(budget).any(|it| self.writes_to_all(it)) {
             return format!(
@@ -80,7 +86,7 @@ impl Cluster<'_> {
 
     /// How a budget that blocks comes to let a pod go, and under an autoscaler no fewer than it does.
     pub fn unblock(&self, budget: Of<'_, Budget>) -> Option<Repair> {
-        let Some(share) = self.share_to_spare(budget) else {
+        let Some(share) = self.share_to_spare(budget).filter(|_| !self.keeps_webhook_alive(budget)) else {
             return self.one_at_a_time(Repair::safe("write `maxUnavailable: 1`"), budget);
         };
         let repair = Repair::safe(format!("write `maxUnavailable: {share}`"));
@@ -113,6 +119,11 @@ impl Cluster<'_> {
                 || self.unknown_claim(it).is_some()
                 || self.sign_of_state(it).is_some()
         })
+    }
+
+    /// Whether a budget guards the only pod of a webhook, without which the next one cannot start.
+    pub(super) fn keeps_webhook_alive(&self, budget: Of<'_, Budget>) -> bool {
+        self.only_pod_of(budget).is_some_and(|it| self.blocks_itself(it))
     }
 
     /// The workload of the one pod that a budget guards, if there is no other.
@@ -274,7 +285,11 @@ impl Cluster<'_> {
         let guard = if is_guarded { "" } else { ", and guard them with a PodDisruptionBudget" };
         let room = self.room_in_quota(workload);
         let first = if self.migrates(workload) { "; first make sure that only one migrates at a time" } else { "" };
-        format!("{}{guard}{room}{first}", at_least(self.replicas_of(workload).floor, self.fewest_to_lose_one(workload)))
+        let pods = self.fewest_to_lose_one(workload);
+        let takes_all = self.strategy_of(workload) == StrategyKind::Recreate
+            || self.rollout_at(workload, pods).is_some_and(|numbers| numbers.available() == 0);
+        let update = if takes_all { "; its strategy then has to keep one running" } else { "" };
+        format!("{}{guard}{update}{room}{first}", at_least(self.replicas_of(workload).floor, pods))
     }
 
     /// How the only pod of a workload gets company.

@@ -1,7 +1,7 @@
 //! How an update gets past what is in its way, or leaves a pod that answers.
 
 use crate::cluster::relations::select::{Match, matches};
-use crate::cluster::{Cluster, Need, Obstacle, Of, RolloutNumbers, ServerSideApplier, WorkloadRef};
+use crate::cluster::{Cluster, Need, Obstacle, Of, RolloutNumbers, ServerSideApplier, StrategyKind, WorkloadRef};
 use crate::finding::Subject;
 use crate::model::{Amount, Body, Object, PodTemplate, WorkloadKind, kubectl, resource};
 use crate::repair::Repair;
@@ -292,11 +292,21 @@ impl Cluster<'_> {
             "add `--leader-elect` if the program knows it"
         };
         let elect = format!("{elect}, with the right to get, create and update `leases`");
-        if pods > 1 {
-            self.advise_recreate(workload, &format!("{elect}, or run one pod and "), "")
-        } else {
-            self.advise_recreate(workload, &format!("{elect}, or "), " for its single pod")
+        let is_scaled = self.most_replicas(workload).is_some_and(|(most, _)| most > 1);
+        if pods == 1 && !is_scaled {
+            return self.advise_recreate(workload, &format!("{elect}, or "), " for its single pod");
         }
+        let without = match (is_scaled, self.fewest_for_budgets(workload) > Some(1)) {
+            (true, true) => " without its autoscaler and its budget",
+            (true, false) => " without its autoscaler",
+            (false, true) => " without its budget",
+            (false, false) => "",
+        };
+        let one = format!("{elect}, or run one pod{without}");
+        if workload.is_stateful() || self.strategy_of(workload) == StrategyKind::Recreate {
+            return one;
+        }
+        self.advise_recreate(workload, &format!("{one} and "), "")
     }
 
     /// Whether it may be that only the leader among the pods of a workload is Ready.

@@ -135,7 +135,10 @@ impl Project<'_> {
                 diagnostic.finding.help.iter_mut().filter(|_| is_edit).for_each(note);
             } else if names.len() < built.of
                 && !is_chart
-                && (diagnostic.finding.repair.is_some() || is_edit || ADDING.contains(&diagnostic.rule.id))
+                && (diagnostic.finding.repair.is_some()
+                    || is_edit
+                    || help.starts_with("add a `")
+                    || ADDING.contains(&diagnostic.rule.id))
             {
                 let more = names.len().saturating_sub(NAMED);
                 let names: Vec<String> = names.iter().take(NAMED).map(|name| format!("`{name}`")).collect();
