@@ -184,6 +184,11 @@ impl Source {
         }
     }
 
+    /// Takes a whole text in place of what was kept of it.
+    pub(crate) fn keep_all(&mut self, text: String) {
+        (self.text, self.lines, self.pieces) = (text, Lines::default(), Vec::new());
+    }
+
     /// Puts more text behind the one that is here.
     pub(crate) fn push(&mut self, text: &str) {
         self.text.push_str(text);

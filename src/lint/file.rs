@@ -281,7 +281,7 @@ impl File {
     /// Keeps its whole text, which was let go because nothing can be reported about it as it is written.
     pub fn keep_text(&mut self, text: String) {
         self.length = to_u32(text.len());
-        self.source.text = text;
+        self.source.keep_all(text);
     }
 
     /// Whether it has an object that only OpenShift knows.

@@ -106,7 +106,8 @@ impl Writer<'_, '_> {
             return None;
         }
         let depth = self.depth(*key)?;
-        if actions.len() <= depth + 1 {
+        // A name may be all the text of its definition.
+        if actions.len() <= depth + usize::from(!matches!(above, At::Item(_))) {
             return None;
         }
         self.action_place(actions.get(depth)?)

@@ -34,6 +34,10 @@ impl Project<'_> {
         let worlds = self.worlds.into_iter().flat_map(Worlds::built);
         let templates: BTreeSet<SourceId> =
             worlds.flat_map(|world| world.rendering.templates.iter().copied()).collect();
+        // A template may be YAML as it is written, but only what it prints is applied.
+        let printed = diagnostics.iter().filter(|it| it.built.is_some() && templates.contains(&it.finding.span.source));
+        let printed: BTreeSet<_> = printed.map(|it| (begin(it), it.rule.id)).collect();
+        diagnostics.retain(|it| it.built.is_some() || !printed.contains(&(begin(it), it.rule.id)));
         let mut merged: Vec<Diagnostic> = Vec::with_capacity(diagnostics.len());
         let mut in_others: BTreeMap<usize, Vec<(String, String)>> = BTreeMap::new();
         let mut alike_at: BTreeMap<usize, BTreeSet<String>> = BTreeMap::new();
@@ -228,9 +232,15 @@ fn can_join(one: &Diagnostic, other: &Diagnostic, is_template: bool) -> bool {
     if is_template && one.severity != other.severity && has_other_numbers() {
         return false;
     }
+    // The top of a file stands for all that has no line of its own.
+    if is_template && one.finding.span.end == 0 && one.object != other.object {
+        return false;
+    }
+    // A definition has its keys twice wherever it is included.
+    let is_of_text = is_template && one.rule.id == "duplicate-key" && one.finding.message == other.finding.message;
     let (Some(one), Some(other)) = (&one.built, &other.built) else { return false };
     let is_same = |one: &Root, other: &Root| if is_template { one.name == other.name } else { one == other };
-    !one.roots.iter().any(|root| other.roots.iter().any(|other| is_same(root, other)))
+    is_of_text || !one.roots.iter().any(|root| other.roots.iter().any(|other| is_same(root, other)))
 }
 
 fn is_same_object(one: &Diagnostic, other: &Diagnostic) -> bool {

@@ -69,6 +69,9 @@ impl Run<'_> {
         // Of "bad number syntax" Helm only passes on the letters that were taken for a number.
         let (words, help) = match words.strip_prefix("\"-").filter(|_| text.contains("{{-")) {
             Some(_) => ("a minus right before a word begins a number", Some("write a space behind `{{-`".to_owned())),
+            None if words == "unexpected EOF" => {
+                (words.as_str(), Some("close each `if`, `range`, `with` and `define` by an `{{ end }}`".to_owned()))
+            }
             None => (words.as_str(), None),
         };
         let message = format!("Helm refuses this template: {words}");
