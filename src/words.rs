@@ -44,6 +44,14 @@ pub(crate) fn seconds(duration: Duration) -> String {
     if duration == Duration::MAX { "an endless time".to_owned() } else { format!("{} s", duration.as_secs_f64()) }
 }
 
+/// Gives a line of its own to what was added to help behind a command, which is there to be copied.
+pub(crate) fn end_command(help: &mut String) {
+    let Some((advice, rest)) = help.split_once("\n  kubectl") else { return };
+    if let Some((command, more)) = rest.split_once("; ").filter(|(command, _)| !command.contains('\n')) {
+        *help = format!("{advice}\n  kubectl{command}\n{more}");
+    }
+}
+
 /// Help with a note behind it. Behind a command, or YAML, the note has a line of its own.
 pub(crate) fn noted(help: &str, note: &str) -> String {
     let joint = if help.contains('\n') { '\n' } else { ' ' };

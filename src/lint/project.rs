@@ -327,6 +327,7 @@ impl<'f> Project<'f> {
             unbuilt::settle(&mut diagnostics, worlds, &self.files);
         }
         generated::settle(&mut diagnostics, |id| self.file(id), |id| self.fate(id) == Some(Fate::Built));
+        diagnostics.iter_mut().filter_map(|it| it.finding.help.as_mut()).for_each(crate::words::end_command);
         Checked { diagnostics, silenced }
     }
 

@@ -967,6 +967,15 @@ fn no_sleep_is_written_that_a_webhook_would_drop() {
 }
 
 #[test]
+fn nothing_follows_a_command_in_its_line() {
+    let database = deployment("          image: postgres:16").replace("replicas: 3", "replicas: 1");
+    let order = "apiVersion: argoproj.io/v1alpha1\nkind: Application\nmetadata: {name: db}\n\
+                 spec: {source: {path: k8s}, syncPolicy: {syncOptions: [ServerSideApply=true]}}\n";
+    let finding = first_finding("database-without-volume", &[("k8s/db.yaml", &database), ("order.yaml", order)]);
+    assert!(finding["help"].as_str().unwrap().contains("null}}}'\nmount the volume"), "{finding}");
+}
+
+#[test]
 fn a_start_script_hands_on_the_arguments_of_the_manifest() {
     let web =
         deployment("          image: example/tide\n          command: [./docker/start.sh, --graceful-timeout, '90']");
