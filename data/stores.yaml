@@ -11,7 +11,7 @@
 # port        where it listens, if that and a volume in one of these folders tell it under any name of its image
 # bitnami     those of them that Bitnami's images use, where these use no others. Only Bitnami's have folders in `/bitnami`.
 #             Source: bitnami/containers, `rootfs/opt/bitnami/scripts/*-env.sh`
-# own_volume  a folder that the official image declares as a volume: containerd keeps the data there, and not on what is mounted
+# own_volume  a folder that the makers' image declares as a volume: containerd keeps the data there, and not on what is mounted
 #             further up; `before`: the first major version without it
 # made_by     images of the system's own makers, which Docker Hub does not have as official ones: the ends of their repositories
 # begins_in   where those write to as long as nobody names a folder, in words
@@ -172,6 +172,8 @@
   images: [kafka, cp-kafka]
   servers: [kafka-server-start, kafka-server-start.sh, run]
   folders: [/var/lib/kafka, /bitnami/kafka]
+  made_by: [confluentinc/cp-kafka]
+  own_volume: {folder: /var/lib/kafka/data} # confluentinc/kafka-images, the Dockerfile in `kafka`
   variables: [KAFKA_LOG_DIRS, KAFKA_CFG_LOG_DIRS]
   without: [connect-distributed, connect-distributed.sh, connect-mirror-maker.sh]
   partner: {name: ZooKeeper, variable: ZOOKEEPER_CONNECT}

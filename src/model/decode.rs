@@ -8,6 +8,7 @@ use std::cell::Cell;
 
 pub(super) use self::fields::Fields;
 use self::unknown::stray;
+pub(crate) use self::wording::BARE_COLON;
 use self::wording::Wording;
 use super::field::{Amount, Field, Label, Labels, Spanned};
 use super::fields::Mapping;

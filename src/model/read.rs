@@ -405,7 +405,7 @@ fn body(kind: Kind, object: &Fields<'_, '_>, metadata: &Metadata, api_version: &
         Kind::VirtualService => Body::Route(service::virtual_service(object)),
         Kind::TargetGroupBinding => Body::Route(service::target_group_binding(object)),
         Kind::Budget => Body::Budget(Box::new(scaling::budget(object, api_version))),
-        Kind::HorizontalAutoscaler => Body::Autoscaler(Box::new(scaling::horizontal(object, metadata))),
+        Kind::HorizontalAutoscaler => Body::Autoscaler(Box::new(scaling::horizontal(object, metadata, api_version))),
         Kind::ScaledObject => Body::Autoscaler(Box::new(scaling::scaled_object(object))),
         Kind::HttpScaledObject => Body::Autoscaler(Box::new(scaling::http_scaled_object(object, metadata))),
         Kind::VerticalAutoscaler => Body::VerticalAutoscaler(Box::new(scaling::vertical(object))),

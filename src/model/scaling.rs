@@ -39,6 +39,8 @@ pub struct Autoscaler {
     pub triggers: Vec<Trigger>,
     /// Whether it is certain that all it scales by is measured in its pods: no metric is `Object` or `External`.
     pub measures_only_pods: bool,
+    /// The first field of `autoscaling/v2beta1` that a metric of `autoscaling/v2` has in place of its `target`.
+    pub old_target: Option<Spanned<String>>,
 }
 
 /// What a ScaledObject scales by.

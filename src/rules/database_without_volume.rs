@@ -60,7 +60,9 @@ fn missed(cluster: &Cluster, store: Store<'_>, missed: Missed<'_>) -> Finding {
     let is_folder = writes_to.starts_with('/');
     let (name, system) = (store.container.name(), store.system);
     let mount = match variable.filter(|_| !is_folder || is_covered) {
-        Some(variable) if is_covered => format!("set `{variable}: {}/files`", mounted.trim_end_matches('/')),
+        Some(variable) if is_covered => {
+            format!("set `{variable}: {}/files`{}", mounted.trim_end_matches('/'), group_for(writes_to))
+        }
         Some(variable) => format!("set `{variable}: {}/data`", mounted.trim_end_matches('/')),
         None => mount_at(writes_to),
     };
@@ -113,13 +115,23 @@ fn taking_turns(cluster: &Cluster, workload: WorkloadRef<'_>, step: String) -> S
 }
 
 fn mount_at(folder: &str) -> String {
-    // These images do not run as root.
-    let group =
-        if folder.starts_with("/bitnami") { ", with `fsGroup: 1001` in the pod's `securityContext`" } else { "" };
-    format!("mount the volume at `{folder}`{group}")
+    format!("mount the volume at `{folder}`{}", group_for(folder))
 }
 
-/// `initdb` wants an empty folder, and a new disk has `lost+found`.
+/// The images with these folders do not run as root.
+fn group_for(folder: &str) -> &'static str {
+    match folder {
+        "/var/lib/kafka/data" => ", with `fsGroup: 1000` in the pod's `securityContext`",
+        _ if folder.starts_with("/bitnami") => ", with `fsGroup: 1001` in the pod's `securityContext`",
+        _ => "",
+    }
+}
+
+/// A new disk has `lost+found`: `initdb` wants an empty folder, and Kafka takes each one in it for a topic's.
 fn below_top(store: Store<'_>) -> &'static str {
-    if store.system == "PostgreSQL" { "; its data folder must not be the top of a disk: mount a `subPath`" } else { "" }
+    if matches!(store.system, "Kafka" | "PostgreSQL") {
+        "; its data folder must not be the top of a disk: mount a `subPath`"
+    } else {
+        ""
+    }
 }

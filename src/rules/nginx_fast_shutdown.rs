@@ -5,7 +5,7 @@ use crate::finding::{Finding, Severity};
 use crate::hook::AfterStop;
 
 pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
-    for container in cluster.all_containers() {
+    for container in cluster.all_containers().filter(|container| !container.workload.is_job()) {
         let Some(image) = container.image().map(Image::parse) else { continue };
         let Some(since) = image.cuts_requests_until() else { continue };
         if container.only_waits()

@@ -32,7 +32,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
     }
     for autoscaler in cluster.autoscalers() {
         let Some((field, due)) = autoscaler.rejection() else {
-            out.extend(to_zero(cluster, autoscaler));
+            out.extend(without_target(cluster, autoscaler).or_else(|| to_zero(cluster, autoscaler)));
             continue;
         };
         out.push(
@@ -49,6 +49,21 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
             .about(autoscaler.subject()),
         );
     }
+}
+
+fn without_target(cluster: &Cluster, autoscaler: Of<'_, Autoscaler>) -> Option<Finding> {
+    let (old, Of { id, object, .. }) = (autoscaler.body.old_target.as_ref()?, autoscaler);
+    let (kind, field) = match old.as_str() {
+        "targetAverageUtilization" => ("Utilization", "averageUtilization"),
+        "targetAverageValue" => ("AverageValue", "averageValue"),
+        _ => ("Value", "value"),
+    };
+    let name = if kind == "Utilization" { "" } else { ", and `metric: {name: …}` for a `metricName`" };
+    let harm = cluster.harm_once_served(Of { id, object, body: object }).map_or(String::new(), |it| format!("; {it}"));
+    let message =
+        format!("the API server refuses {}: a metric has `{}`, and no `target`", autoscaler.title(), old.value);
+    let finding = Finding::at(old.place(), message).label("as in `autoscaling/v2beta1`").about(autoscaler.subject());
+    Some(finding.help(format!("give each such metric `target: {{type: {kind}, {field}: …}}` instead{name}{harm}")))
 }
 
 fn to_zero(cluster: &Cluster, autoscaler: Of<'_, Autoscaler>) -> Option<Finding> {

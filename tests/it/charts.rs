@@ -482,6 +482,46 @@ fn values_for_production_may_lie_beside_the_only_chart() {
 }
 
 #[test]
+fn lines_are_right_in_a_long_template_of_which_a_part_is_plain() {
+    let Some((project, write)) = begin_chart("") else { return };
+    let settings = format!("apiVersion: v1\nkind: Secret\nmetadata: {{name: web}}\n{}", "# a remark\n".repeat(4000));
+    let plain = "apiVersion: v1\nkind: Service\nmetadata: {name: other}\nspec: {ports: [{port: 80}]}\n";
+    let web = served("  {{- if true }}\n  replicas: 3\n  {{- end }}\n  strategy: {type: Recreate}\n");
+    let text = [plain, &settings, &web.replace("kind: Service", "{{ print \"kind\" }}: Service")].join("---\n");
+    write("templates/all.yaml", &text);
+    let report = report(project.path(), &["--isolated", "--select", "recreate-downtime"]);
+    assert_eq!(report["diagnostics"][0]["line"], text.lines().position(|it| it.contains("Recreate")).unwrap() + 1);
+}
+
+#[test]
+fn a_mistake_in_a_template_is_told_once_and_by_what_it_costs() {
+    let Some((project, write)) = begin_chart("") else { return };
+    for (lines, rule, severity) in [
+        ("env:\n      - {name: A}\n    env:\n      - {name: B}", "duplicate-key", "error"),
+        ("args:\n      - --listen=:{{ .Values.port }}", "wrong-type", "info"),
+        ("livenessProbe: {path: /, port: 80}", "misspelled-field", "error"),
+    ] {
+        let pod = "apiVersion: v1\nkind: Pod\nmetadata: {name: web}\nspec:\n  containers:\n  - name: web";
+        write("templates/web.yaml", &format!("{pod}\n    image: web:1\n    {lines}\n"));
+        assert_eq!(severities(&project, rule), [severity], "{rule}");
+    }
+}
+
+#[test]
+fn a_definition_is_blamed_once_for_its_keys_and_never_for_a_container() {
+    let Some((project, write)) = begin_chart("") else { return };
+    let labels = "{{- define \"labels\" -}}\nteam: a\nteam: b\n{{- end -}}\n";
+    write("templates/_all.tpl", &format!("{labels}{{{{- define \"name\" -}}}}\nweb\n{{{{- end -}}}}\n"));
+    let metadata = "metadata:\n  name: web\n  labels:\n    {{- include \"labels\" . | nindent 4 }}\nspec:\n";
+    let container = "  containers:\n  - name: {{ include \"name\" . }}\n    image: web:1\n";
+    write("templates/pod.yaml", &format!("apiVersion: v1\nkind: Pod\n{metadata}{container}"));
+    let spec = "  selector: {team: b}\n  ports: [{port: 80}]\n";
+    write("templates/service.yaml", &format!("apiVersion: v1\nkind: Service\n{metadata}{spec}"));
+    let report = report(project.path(), &["--isolated", "--select", "duplicate-key,missing-prestop-delay"]);
+    assert_eq!(found(&report), "templates/_all.tpl:3 duplicate-key\ntemplates/pod.yaml:9 missing-prestop-delay\n");
+}
+
+#[test]
 fn templates_may_lie_in_another_folder_of_that_name() {
     let Some((project, write)) = begin_chart("") else { return };
     std::fs::create_dir_all(project.path().join("templates/web/templates")).unwrap();

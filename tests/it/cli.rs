@@ -690,11 +690,13 @@ fn a_diff_changes_nothing_and_can_be_applied() {
 }
 
 #[test]
-fn no_hook_is_mended_that_outlasts_the_grace_period_whichever_rules_are_selected() {
-    for (seconds, code) in [(10, 1), (60, 0)] {
+fn a_hook_is_mended_with_its_grace_period_whichever_rules_are_selected() {
+    for (seconds, needs_more) in [(10, false), (60, true)] {
         let hook = format!("shop:1, lifecycle: {{preStop: {{exec: {{command: [sh, -c, sleep, '{seconds}']}}}}}}");
         let folder = project(&[("shop.yaml", &fixed().replace("shop:1", &hook))]);
-        assert_eq!(run(&folder, &["--diff", "--select", "prestop-sh-c-split"]).0, code, "{seconds}");
+        let diff = run(&folder, &["--diff", "--select", "prestop-sh-c-split"]).1;
+        assert!(diff.contains(&format!("sleep {seconds}")), "{diff}");
+        assert_eq!(diff.contains("terminationGracePeriodSeconds: 75"), needs_more, "{diff}");
     }
 }
 

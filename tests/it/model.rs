@@ -218,7 +218,7 @@ fn fields_in_the_wrong_place_are_sent_to_the_right_one() {
     );
     check(
         &container("lifecycle: {preStop: {command: [a]}}"),
-        "?8:31 `preStop` has no field `command` / move it to `exec`",
+        "?8:31 `preStop` has no field `command`, and the one that is meant is required / move it to `exec`",
     );
     check(
         "apiVersion: argoproj.io/v1alpha1\nkind: Rollout\nspec: {template: {spec: {preStop: {}}}}\n",

@@ -9,8 +9,8 @@ use self::required::Required;
 use crate::cluster::relations::select::{Match, matches};
 use crate::cluster::{Cluster, Distance, Feature, Of, WorkloadRef, port_name_mistake};
 use crate::model::{
-    Actions, Autoscaler, AutoscalerKind, Body, Container, Field, Label, Labels, Object, PodTemplate, Probe, Problem,
-    Selector, Service, ServicePort, Spanned, Volume, WorkloadKind,
+    Actions, Autoscaler, AutoscalerKind, BARE_COLON, Body, Container, Field, Label, Labels, Object, PodTemplate, Probe,
+    Problem, Selector, Service, ServicePort, Spanned, Volume, WorkloadKind,
 };
 use crate::near::nearest;
 use crate::source::Span;
@@ -194,7 +194,7 @@ impl Cluster<'_> {
 
     /// Whether a value of the wrong type is one that whoever installs the chart has to give: it is empty so far.
     pub fn awaits_value_of(&self, problem: &Problem) -> bool {
-        self.awaits_values && problem.message.contains(" is the string \"\",")
+        self.awaits_values && [" is the string \"\",", BARE_COLON].iter().any(|empty| problem.message.contains(empty))
     }
 
     /// Whether a name stands for one that whoever installs the chart has to give: `someSecretName`.

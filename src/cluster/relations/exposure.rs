@@ -356,7 +356,7 @@ pub(in crate::cluster) fn declares(container: ContainerRef<'_>, port: &ServicePo
     declared(container, port).next().is_some()
 }
 
-fn declared<'c>(container: ContainerRef<'c>, port: &ServicePort) -> impl Iterator<Item = &'c ContainerPort> {
+pub(super) fn declared<'c>(container: ContainerRef<'c>, port: &ServicePort) -> impl Iterator<Item = &'c ContainerPort> {
     let protocol = port.protocol.known().map_or("TCP", String::as_str);
     let fits = move |declared: &&ContainerPort| declared.protocol.known().map_or("TCP", String::as_str) == protocol;
     let target = port.target_port();

@@ -2,6 +2,7 @@
 
 use memchr::memmem::Finder;
 
+use super::exposure::declared;
 use super::select::{Match, matches};
 use crate::cluster::platform::workers::{is_called_a_worker, only_fetches};
 use crate::cluster::{Cluster, ContainerRef, Of, WorkloadRef};
@@ -120,8 +121,18 @@ impl Cluster<'_> {
         let by_annotation = annotations.value("prometheus.io/scrape") == Some("true")
             && annotated.is_some_and(|wanted| number(port) == Some(wanted) || target == Some(PortRef::Number(wanted)));
         by_annotation
+            || self.leads_to_metrics(service, port)
             || !name.is_empty()
                 && self.monitors_of(service).any(|monitor| monitor.ports.iter().any(|port| port == name))
+    }
+
+    /// Whether the pods call a port after metrics, and no way from outside leads to it.
+    fn leads_to_metrics(&self, service: Of<'_, Service>, port: &ServicePort) -> bool {
+        let containers = self.workloads_of_service(service).take(1).flat_map(|workload| self.containers(workload));
+        let mut names = containers.flat_map(|it| declared(it, port)).map(|it| it.name.known()).peekable();
+        names.peek().is_some()
+            && names.all(|name| name.is_some_and(|name| is_for_metrics(name) || name == "prometheus"))
+            && self.is_inside(service)
     }
 
     /// The ServiceMonitors near a Service that select it.

@@ -51,6 +51,9 @@ pub(in crate::lint) fn by_argo_cd(finding: &mut Finding, object: Option<&Object>
 
 /// Whether Helm stops at the field or drops it depends on who installs a chart.
 pub(in crate::lint) fn by_helm(finding: &mut Finding) {
+    if finding.message.ends_with(REQUIRED) {
+        return;
+    }
     finding.severity = finding.severity.or(Some(if is_beside(finding) { Severity::Info } else { Severity::Warning }));
     mind_what_runs(finding);
 }

@@ -11,6 +11,8 @@ use crate::yaml::{Entry, Node, Value};
 
 const TWICE: &str = "it is written where it belongs, too";
 
+const ACTIONS: &[&str] = &["exec", "grpc", "httpGet", "sleep", "tcpSocket"];
+
 impl Reader {
     /// The fields of a mapping, of which one may also have been meant for a mapping inside it, or be said elsewhere.
     pub(in crate::model) fn fields_below<'t>(
@@ -168,11 +170,7 @@ fn behind_empty_selector(mapping: Node<'_>) -> Option<&str> {
 
 /// A field of a mapping beside which another one is refused.
 fn rival(mapping: Node<'_>, name: &str) -> Option<&'static str> {
-    const ONE_OF: [&[&str]; 3] = [
-        &["exec", "grpc", "httpGet", "sleep", "tcpSocket"],
-        &["maxUnavailable", "minAvailable"],
-        &["value", "valueFrom"],
-    ];
+    const ONE_OF: [&[&str]; 3] = [ACTIONS, &["maxUnavailable", "minAvailable"], &["value", "valueFrom"]];
     let fields = ONE_OF.iter().find(|fields| fields.contains(&name))?;
     fields.iter().copied().find(|other| *other != name && mapping.get(other).is_some())
 }
@@ -201,6 +199,12 @@ fn is_missed(advice: &Advice, mapping: &Mapping, node: Node<'_>) -> bool {
         Advice::Write(name) => mapping.required.contains(name) && node.get(name).is_none(),
         Advice::Move(_, (_, "spec")) if mapping.knows("labels") => {
             node.mapping_above().is_some_and(|above| above.get("spec").is_none())
+        }
+        // A probe or a hook needs an action.
+        Advice::Move(_, (_, "command" | "port"))
+            if mapping.knows("httpGet") && ACTIONS.iter().all(|action| node.get(action).is_none()) =>
+        {
+            true
         }
         // Only for places below the node.
         Advice::Move(place, (home, name)) if home.required.contains(name) => {

@@ -4,6 +4,14 @@ use super::At;
 use crate::repair::{Repair, Value};
 use crate::yaml::{self, Node, Style};
 
+/// What an option is whose value is missing behind a colon: `--listen=:`.
+pub(crate) const BARE_COLON: &str = "a mapping, as nothing follows its colon";
+
+/// Whether a mapping is a program's option with a colon in it.
+fn is_option(node: Node<'_>) -> bool {
+    node.entries().len() == 1 && node.entries().all(|it| it.key.starts_with('-') || it.key.contains(['=', '/']))
+}
+
 pub(super) fn found(node: Node<'_>) -> String {
     const LONGEST: usize = 40;
     match node.value() {
@@ -18,6 +26,9 @@ pub(super) fn found(node: Node<'_>) -> String {
         }
         yaml::Value::Str(_) => "a string".to_owned(),
         yaml::Value::Sequence => "a list".to_owned(),
+        yaml::Value::Mapping if is_option(node) && node.entries().all(|it| it.value.value() == yaml::Value::Null) => {
+            BARE_COLON.to_owned()
+        }
         yaml::Value::Mapping => "a mapping".to_owned(),
     }
 }
@@ -141,6 +152,9 @@ pub(super) fn quotes<'t>(values: impl Iterator<Item = Node<'t>>) -> String {
 pub(super) fn collection(at: At<'_>, due: &str) -> Wording {
     match (due, at.name, at.node.value()) {
         ("a list", "command" | "args", yaml::Value::Str(text)) => command_line(at, text),
+        ("a mapping", "image", yaml::Value::Str(_)) => {
+            Wording::only("move this item from `volumes` to `containers`; a volume has `image: {reference: …}`")
+        }
         // That of a Service behind an Ingress; every other port is a number or a name by itself.
         ("a mapping", "port", yaml::Value::Int(number)) => {
             Wording::of(at, &format!("{{number: {number}}}"), Value::map([("number", number.into())]))

@@ -61,6 +61,7 @@ pub(super) fn pod_spec(reader: &Reader, at: At<'_>) -> PodSpec {
         for files in ["configMap", "secret"].into_iter().filter_map(|name| volume.fields(name, &CUSTOM)) {
             files.hold(&["defaultMode"], &["optional"]);
         }
+        volume.fields("image", &CUSTOM);
         if let Some(limit) = volume.get("emptyDir").and_then(|at| at.node.get("sizeLimit")) {
             volume.reader().quantity(At::entry(&limit));
         }

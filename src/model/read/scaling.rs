@@ -3,7 +3,9 @@
 use super::selector::selector;
 use crate::model::decode::{At, Fields};
 use crate::model::fields::{AUTOSCALER, BUDGET, CUSTOM, Mapping, SCALE_TARGET};
-use crate::model::{Autoscaler, AutoscalerKind, Budget, Field, Metadata, TargetRef, Trigger, VerticalAutoscaler};
+use crate::model::{
+    Autoscaler, AutoscalerKind, Budget, Field, Metadata, Spanned, TargetRef, Trigger, VerticalAutoscaler,
+};
 use crate::yaml::{Node, Value};
 
 pub(super) fn budget(object: &Fields<'_, '_>, api_version: &str) -> Budget {
@@ -28,7 +30,7 @@ pub(super) fn budget(object: &Fields<'_, '_>, api_version: &str) -> Budget {
     }
 }
 
-pub(super) fn horizontal(object: &Fields<'_, '_>, metadata: &Metadata) -> Autoscaler {
+pub(super) fn horizontal(object: &Fields<'_, '_>, metadata: &Metadata, api_version: &str) -> Autoscaler {
     let spec = object.fields("spec", &AUTOSCALER);
     if let Some(spec) = &spec {
         spec.hold(&["targetCPUUtilizationPercentage"], &[]);
@@ -41,9 +43,17 @@ pub(super) fn horizontal(object: &Fields<'_, '_>, metadata: &Metadata) -> Autosc
         idle: Field::Absent,
         triggers: Vec::new(),
         measures_only_pods: spec.as_ref().is_some_and(|spec| measures_only_pods(spec, metadata)),
+        old_target: spec.as_ref().filter(|_| api_version == "autoscaling/v2").and_then(old_target),
         target: spec.as_ref().and_then(|spec| target_ref(spec, "scaleTargetRef", &SCALE_TARGET)),
         spec: spec.map(|spec| spec.place()),
     }
+}
+
+fn old_target(spec: &Fields<'_, '_>) -> Option<Spanned<String>> {
+    const OLD: &[&str] = &["targetAverageUtilization", "targetAverageValue", "targetValue"];
+    let sources = spec.get("metrics")?.node.items().flat_map(Node::entries).map(|entry| entry.value);
+    let mut fields = sources.filter(|source| source.get("target").is_none()).flat_map(Node::entries);
+    fields.find(|entry| OLD.contains(&entry.key)).map(|entry| At::entry(&entry).spanned(entry.key.to_owned()))
 }
 
 /// Without metrics it is the CPU. `autoscaling/v1` has the others in an annotation.
@@ -73,6 +83,7 @@ pub(super) fn scaled_object(object: &Fields<'_, '_>) -> Autoscaler {
             .map(trigger)
             .collect(),
         measures_only_pods: false,
+        old_target: None,
         target: spec.as_ref().and_then(|spec| target_ref(spec, "scaleTargetRef", &CUSTOM)),
         spec: spec.map(|spec| spec.place()),
     }
@@ -107,6 +118,7 @@ pub(super) fn http_scaled_object(object: &Fields<'_, '_>, metadata: &Metadata) -
         idle: Field::Absent,
         triggers: Vec::new(),
         measures_only_pods: false,
+        old_target: None,
         target,
         spec: spec.map(|spec| spec.place()),
     }

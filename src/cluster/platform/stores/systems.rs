@@ -96,6 +96,11 @@ impl System {
         self.images.iter().any(|name| image.is_official(name))
     }
 
+    /// Whether an image is that, or one of its own makers.
+    pub(super) fn is_of_makers(&self, image: &Image<'_>) -> bool {
+        self.is_official(image) || self.made_by.iter().any(|end| image.last(2) == end)
+    }
+
     /// Whether the arguments of the official image begin with a program, and neither with an option nor a file of settings.
     fn is_given_program(&self, container: ContainerRef<'_>) -> bool {
         let is_program = |word: &str| {
@@ -142,7 +147,6 @@ impl System {
             let named = self.bitnami.iter().find(|home| home.ends_with(image.name));
             return named.or(self.bitnami.first()).map(String::as_str);
         }
-        let is_own = self.is_official(image) || self.made_by.iter().any(|end| image.last(2) == end);
         let own_volume = self.own_volume.as_ref().filter(|own| own.is_in(image)).map(|own| &own.folder);
         let usual = match (self.folders.as_slice(), image.version().first()) {
             // Each major version has a folder of its own: `influxdb`, `influxdb2`.
@@ -153,7 +157,7 @@ impl System {
             },
             (folders, _) => folders.first(),
         };
-        self.begins_in.as_ref().or(own_volume).or(usual).filter(|_| is_own).map(String::as_str)
+        self.begins_in.as_ref().or(own_volume).or(usual).filter(|_| self.is_of_makers(image)).map(String::as_str)
     }
 }
 
