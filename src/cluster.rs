@@ -38,7 +38,7 @@ pub use numbers::stop_time::StopTime;
 pub use numbers::surge::{HeldClaim, Topology};
 pub use numbers::twice::{Need, Obstacle, Twice};
 pub(crate) use platform::beside::Beside;
-pub use platform::beside::{Command, Repositories, Repository, is_dockerfile, is_script};
+pub use platform::beside::{Command, Repositories, Repository, TooOld, is_dockerfile, is_script};
 pub(crate) use platform::budgets::makes_budgets;
 pub use platform::deaf::{DeafProgram, Interpreter};
 pub use platform::evict::{MisplacedEvict, Veto};

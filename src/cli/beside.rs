@@ -11,8 +11,7 @@ use super::called;
 use super::origins::CHART;
 use super::paths::{context_of, name_of, slashes};
 use super::{programs, retired, versions};
-use crate::cluster::{Interpreter, Repositories, Repository, is_dockerfile, is_script};
-use crate::policy::Version;
+use crate::cluster::{Interpreter, Repositories, Repository, TooOld, is_dockerfile, is_script};
 
 /// Longer files are no recipes, and no scripts that somebody understands.
 const LONGEST: u64 = 256 * 1024;
@@ -66,22 +65,21 @@ pub(super) fn repositories(mut files: Vec<PathBuf>) -> Repositories {
     repositories.with_fillers(|manifest| programs::filler_of(Path::new(manifest))).with_listeners(listens)
 }
 
-/// Who tells the version of an old cluster that one of some files makes, in the repository of a manifest, or that its chart
+/// Who tells what is too old in a cluster that one of some files makes, in the repository of a manifest, or that its chart
 /// or its repository is promised for.
-fn old_clusters(files: Vec<PathBuf>) -> impl Fn(&str) -> Option<Version> {
+fn old_clusters(files: Vec<PathBuf>) -> impl Fn(&str) -> Option<TooOld> {
     let promised = |folder: &Path| versions::promised(&read(&folder.join("README.md"))?);
     let made = move |file: &PathBuf| {
         let folder = file.parent()?;
-        let version = if file.ends_with(CHART) {
-            if let Some(version) = promised(folder) {
-                return Some((version, folder.to_owned()));
-            }
-            versions::of_old_webhook(&read(&folder.join("values.yaml"))?)
+        let is_chart = file.ends_with(CHART);
+        let text = read(&if is_chart { folder.join("values.yaml") } else { file.clone() }).unwrap_or_default();
+        if versions::names_old_webhook(&text) {
+            Some((TooOld::Webhook, context_of(folder)?))
+        } else if is_chart {
+            promised(folder).map(|_| (TooOld::Kubernetes, folder.to_owned()))
         } else {
-            let text = read(file)?;
-            versions::too_old(&text).or_else(|| versions::of_old_webhook(&text))
-        };
-        Some((version?, context_of(folder)?))
+            versions::too_old(&text).and_then(|_| Some((TooOld::Kubernetes, context_of(folder)?)))
+        }
     };
     let all = LazyLock::new(move || files.iter().filter_map(made).collect::<BTreeSet<_>>());
     // The walk leaves out hidden files.
@@ -89,8 +87,8 @@ fn old_clusters(files: Vec<PathBuf>) -> impl Fn(&str) -> Option<Version> {
     let promised_in = once_a_path(move |top| promised(top).or_else(|| checked(top)));
     let promised_above = once_a_path(move |folder| promised_in(&context_of(folder)?));
     move |manifest| {
-        let made = all.iter().find(|(_, top)| Path::new(manifest).starts_with(top)).map(|(version, _)| *version);
-        made.or_else(|| promised_above(Path::new(manifest).parent()?))
+        let made = all.iter().find(|(_, top)| Path::new(manifest).starts_with(top)).map(|(what, _)| *what);
+        made.or_else(|| promised_above(Path::new(manifest).parent()?).map(|_| TooOld::Kubernetes))
     }
 }
 

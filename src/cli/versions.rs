@@ -49,11 +49,11 @@ pub(super) fn too_old(text: &str) -> Option<Version> {
     versions.find(|version| !Feature::NativeSleep.is_in(*version))
 }
 
-/// The last version that is known to a webhook which a text names. It drops the fields of later ones from each pod.
+/// Whether a text names a webhook that drops `preStop.sleep` from each pod.
 /// Source: deliowales/helm-charts-public `charts/go/values.yaml`, of CAST AI's up to 0.31.
-pub(super) fn of_old_webhook(text: &str) -> Option<Version> {
+pub(super) fn names_old_webhook(text: &str) -> bool {
     let names = ["castai-pod-node-lifecycle", "pod-node-lifecycle.cast.ai/"];
-    names.iter().any(|name| text.contains(name)).then_some(Version::new(1, 28))
+    names.iter().any(|name| text.contains(name))
 }
 
 /// The oldest version that a README allows, if that has no `preStop.sleep`: "Kubernetes 1.23+".

@@ -126,7 +126,7 @@ impl Cluster<'_> {
         let hook = container.lifecycle.as_ref()?.pre_stop.as_ref()?;
         let seconds = Value::map([("seconds", delay.into())]);
         let repair = Repair::safe(format!("let the kubelet wait {delay} s"))
-            .risky_if(!self.hook_only_sleeps(container))
+            .risky_if(!self.hook_only_sleeps(container) || self.minds_a_slow_stop(container.workload))
             .replace(hook.block.span, &[handler], "sleep", seconds);
         self.with_enough_grace(repair, container, delay)
     }
@@ -161,13 +161,14 @@ impl Cluster<'_> {
         repair: Option<Repair>,
     ) -> (String, Option<Repair>) {
         let meant = self.ineffective(container).map(|why| whole_seconds(meant_delay(&self.hook_words(container), why)));
-        match meant.filter(|delay| *delay > 0).and_then(|delay| self.short_grace(container, delay)) {
-            Some(enough) => (
-                format!("{step}, and set `{GRACE}: {enough}`"),
-                repair.and_then(|repair| self.with_grace(repair, container.workload, enough)),
-            ),
-            None => (step, repair),
+        let Some(delay) = meant.filter(|delay| *delay > 0) else { return (step, repair) };
+        let Some(enough) = self.short_grace(container, delay) else { return (step, repair) };
+        let (help, workload) = (format!("{step}, and set `{GRACE}: {enough}`"), container.workload);
+        if self.grace_of(workload).is_some_and(|grace| delay < grace.seconds) {
+            return (help, repair);
         }
+        let repair = repair.filter(|_| !self.minds_a_slow_stop(workload));
+        (help, repair.and_then(|repair| self.with_enough_grace(repair, container, delay)))
     }
 
     /// Whether a hook does more than to sleep in a pod with data: it may leave its cluster, or tidy up. No fix lets such a one run

@@ -34,6 +34,9 @@ impl Mapping {
     }
 }
 
+/// What a probe or a hook may do.
+pub(super) const ACTIONS: &[&str] = &["exec", "grpc", "httpGet", "sleep", "tcpSocket"];
+
 const ONLY_DEPLOYMENTS: &str = "only a Deployment has it";
 const ONLY_STATEFUL_SETS: &str = "only a StatefulSet has it";
 const ONLY_WORKLOADS: &str = "only a workload has it; a patch for one needs its `kind` in `target` instead";

@@ -71,9 +71,7 @@ fn all_nodes(cluster: &Cluster, workload: WorkloadRef<'_>) -> Option<Finding> {
     // New managers of Longhorn wait until all old ones are gone. Source: longhorn/charts issue 245.
     let has_to =
         || cluster.containers(workload).any(|it| it.image().is_some_and(|image| image.contains("longhorn-manager")));
-    // A surge, which `daemonset-node-gap` asks for, cures both.
-    let needs_surge = || cluster.node_gap(workload).is_some_and(|gap| gap.obstacle.is_none());
-    (all && cluster.strategy_of(workload) == StrategyKind::Rolling && !has_to() && !needs_surge()).then(|| {
+    (all && cluster.strategy_of(workload) == StrategyKind::Rolling && !has_to()).then(|| {
         let finding = Finding::at(
             amount.place(),
             format!("a rolling update of {} may stop its pods on all nodes at once", workload.title()),
@@ -82,6 +80,10 @@ fn all_nodes(cluster: &Cluster, workload: WorkloadRef<'_>) -> Option<Finding> {
         .help("set `maxUnavailable: 1`, or a small percentage")
         .severity(Severity::Warning)
         .about(workload.subject());
+        if cluster.node_gap(workload).is_some_and(|gap| gap.obstacle.is_none()) {
+            return finding
+                .help("start new pods first, by `maxSurge` and `maxUnavailable: 0`: each node needs its own");
+        }
         // What nobody misses for a moment is updated at once on purpose: node by node that takes hours.
         let is_missed = cluster.is_missed(&finding);
         finding.repair(is_missed.then(|| set_here(Repair::risky("set `maxUnavailable: 1`"), amount, 1)))

@@ -962,7 +962,7 @@ fn no_sleep_is_written_that_a_webhook_would_drop() {
         assert_eq!(run(&folder, &["--diff"]).1.contains("sleep:"), is_fixed, "{chart}");
         let files = [("web.yaml", &*web), ("service.yaml", SERVICE), ("castai.yaml", &addon)];
         let help = first_finding("missing-prestop-delay", &files)["help"].to_string();
-        assert_eq!(help.contains("{sleep: "), is_fixed, "{help}");
+        assert_eq!(help.contains("sleep: {"), is_fixed, "{help}");
     }
 }
 

@@ -466,22 +466,6 @@ fn values_for_production_count_by_their_name() {
 }
 
 #[test]
-fn values_for_production_may_lie_beside_the_only_chart() {
-    for chart in ["deploy/web", "deploy/charts/web"] {
-        let Some((project, write)) = begin_chart(chart) else { return };
-        let web = served("  replicas: 3\n  strategy: {type: {{ .Values.type }} }\n");
-        write(&format!("{chart}/templates/web.yaml"), &web);
-        write(&format!("{chart}/values.yaml"), "type: RollingUpdate\n");
-        write("deploy/values-prod.yaml", "type: Recreate\ngrafana: {}\nloki: {}\n");
-        assert_eq!(severities(&project, "recreate-downtime"), [""; 0], "they are for another chart");
-        write("deploy/values-prod.yaml", "type: Recreate\n");
-        assert_eq!(severities(&project, "recreate-downtime"), ["error"]);
-        write(&format!("{chart}2/Chart.yaml"), "apiVersion: v2\nname: web2\nversion: 1.0.0\n");
-        assert_eq!(severities(&project, "recreate-downtime"), [""; 0], "they may be for either");
-    }
-}
-
-#[test]
 fn lines_are_right_in_a_long_template_of_which_a_part_is_plain() {
     let Some((project, write)) = begin_chart("") else { return };
     let settings = format!("apiVersion: v1\nkind: Secret\nmetadata: {{name: web}}\n{}", "# a remark\n".repeat(4000));
@@ -499,6 +483,7 @@ fn a_mistake_in_a_template_is_told_once_and_by_what_it_costs() {
     for (lines, rule, severity) in [
         ("env:\n      - {name: A}\n    env:\n      - {name: B}", "duplicate-key", "error"),
         ("args:\n      - --listen=:{{ .Values.port }}", "wrong-type", "info"),
+        ("args:\n      - --prefix=session:", "wrong-type", "error"),
         ("livenessProbe: {path: /, port: 80}", "misspelled-field", "error"),
     ] {
         let pod = "apiVersion: v1\nkind: Pod\nmetadata: {name: web}\nspec:\n  containers:\n  - name: web";

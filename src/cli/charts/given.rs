@@ -188,7 +188,7 @@ pub(super) fn all<'f>(
     }
     let is_example = |file: &Path| texts.read(file).is_ok_and(|text| helm::is_example(&text));
     for layout in layouts.iter().filter(|layout| layout.is_asked) {
-        let Some(file) = layout.production(texts).filter(|file| ids.contains_key(file) && !is_example(file)) else {
+        let Some(file) = layout.production().filter(|file| ids.contains_key(file) && !is_example(file)) else {
             continue;
         };
         let is_told = |given: &Given| given.order.is_some() || given.files.contains(&file);

@@ -10,7 +10,7 @@ use ignore::gitignore::Gitignore;
 
 use super::cache::Ingredients;
 use super::given::Given;
-use super::{Texts, outside, packed};
+use super::packed;
 use crate::cli::helm::Scratch;
 use crate::cli::origins::CHART;
 use crate::compose::helm::{FOLDERS_OF_VALUES, RELEASE, first, for_production, is_for_environment, leans_on};
@@ -254,22 +254,20 @@ impl Layout {
 
     /// Its files of values for environments: somebody may install it with these, though nothing here says so.
     pub(super) fn environments(&self) -> Vec<PathBuf> {
-        environments_in(&self.folder).iter().map(|path| self.folder.join(path)).collect()
+        let folders = FOLDERS_OF_VALUES.iter().map(|folder| self.folder.join(folder));
+        let files = std::iter::once(self.folder.clone()).chain(folders).flat_map(|folder| files_in(&folder));
+        let is_one = |file: &PathBuf| {
+            file.strip_prefix(&self.folder).is_ok_and(|path| is_for_environment(&crate::cli::paths::slashes(path)))
+        };
+        files.filter(is_one).collect()
     }
 
-    /// The one of these that is called after production, or else of those beside it, where no other chart is.
-    pub(super) fn production(&self, texts: &Texts) -> Option<PathBuf> {
-        let within = |folder: &Path| for_production(&environments_in(folder)).map(|path| folder.join(path));
-        if !environments_in(&self.folder).is_empty() {
-            return within(&self.folder);
-        }
-        let above = self.folder.parent()?;
-        let others = std::fs::read_dir(above).ok()?.flatten().map(|entry| entry.path());
-        if others.chain([above.to_owned()]).any(|other| other != self.folder && other.join(CHART).is_file()) {
-            return None;
-        }
-        let file = within(above).or_else(|| within(above.parent().filter(|_| above.ends_with("charts"))?));
-        file.filter(|file| outside::fits(file, &self.folder, texts))
+    /// The one of these that is called after production.
+    pub(super) fn production(&self) -> Option<PathBuf> {
+        let inside =
+            |file: &PathBuf| Some(crate::cli::paths::slashes(file.strip_prefix(&self.folder).ok()?).into_owned());
+        let paths: Vec<String> = self.environments().iter().filter_map(inside).collect();
+        for_production(&paths).map(|path| self.folder.join(path))
     }
 
     /// The file that Helm calls `web/charts/api/templates/a.yaml`.
@@ -278,14 +276,6 @@ impl Layout {
         let file = self.folder.join(inside);
         self.templates.contains(&file).then_some(file)
     }
-}
-
-/// The paths of a folder's values for environments, from there.
-fn environments_in(top: &Path) -> Vec<String> {
-    let folders = FOLDERS_OF_VALUES.iter().map(|folder| top.join(folder));
-    let files = std::iter::once(top.to_owned()).chain(folders).flat_map(|folder| files_in(&folder));
-    let paths = files.filter_map(|file| Some(crate::cli::paths::slashes(file.strip_prefix(top).ok()?).into_owned()));
-    paths.filter(|path| is_for_environment(path)).collect()
 }
 
 /// Whether a file is reached by a link that leads out of the project.

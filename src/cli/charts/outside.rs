@@ -52,7 +52,7 @@ impl<'p> Outside<'p> {
         let is_for_it = |(file, keys): &&(&Path, BTreeSet<String>)| {
             let way: PathBuf = file.components().skip(in_common(file, chart)).collect();
             let way = words(&way.to_string_lossy());
-            are_mostly_among(keys, &own)
+            2 * keys.intersection(&own).count() > keys.len()
                 && file.ancestors().find(|it| self.folders.contains(it)).is_none_or(|folder| folder == chart)
                 && (way.contains(&words(&name)) || !self.charts.iter().any(|other| way.contains(&words(other))))
         };
@@ -60,16 +60,6 @@ impl<'p> Outside<'p> {
         files.sort_by_key(|file| (std::cmp::Reverse(in_common(file, chart)), *file));
         files.into_iter().take(MOST).map(Path::to_owned).collect()
     }
-}
-
-/// Whether a chart's own values have most of the keys of a file.
-pub(super) fn fits(file: &Path, chart: &Path, texts: &Texts) -> bool {
-    let keys = |file: &Path| texts.read(file).map(|text| top_keys(&text)).unwrap_or_default();
-    are_mostly_among(&keys(file), &keys(&chart.join("values.yaml")))
-}
-
-fn are_mostly_among(keys: &BTreeSet<String>, own: &BTreeSet<String>) -> bool {
-    2 * keys.intersection(own).count() > keys.len()
 }
 
 /// `envs/prod/values.yaml`, `values/prod.yaml`

@@ -127,7 +127,7 @@ fn changes_in(top: &Path, rendered: &BTreeSet<PathBuf>, known: &BTreeSet<&Path>)
         let is_rendered = rendered.contains(&file);
         let hook = (!is_rendered || is_kustomization(&name)).then(|| stray_hook(&file, &path(&file), &text)).flatten();
         let patch = (!known.contains(&*file)).then(|| unread_patch(&file, &text)).flatten();
-        let webhook = versions::of_old_webhook(&text).map(|_| Effect::OldWebhook);
+        let webhook = versions::names_old_webhook(&text).then_some(Effect::OldWebhook);
         let of_whole = [versions::too_old(&text).map(Effect::Cluster), webhook, hook, patch];
         changes.extend(of_whole.into_iter().flatten().map(|effect| Change { file: path(&file), effect }));
         if file.extension().is_some_and(|ending| ending == "tf") {

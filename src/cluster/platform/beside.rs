@@ -6,7 +6,6 @@ use super::deaf::Interpreter;
 use super::own_image::OwnImages;
 use crate::cluster::{Cluster, ContainerRef, Image};
 use crate::model::{Container, Object};
-use crate::policy::Version;
 
 /// The files of a repository that are made for images: Dockerfiles and scripts.
 #[derive(Debug, Default)]
@@ -25,8 +24,17 @@ type Teller = dyn Fn(&str) -> Option<String> + Send + Sync;
 type Stopper = dyn Fn(&str, &str) -> Option<String> + Send + Sync;
 type Commands = dyn Fn(&str) -> Vec<Arc<[Command]>> + Send + Sync;
 type Holds = dyn Fn(&str) -> bool + Send + Sync;
-type Versions = dyn Fn(&str) -> Option<Version> + Send + Sync;
+type Ages = dyn Fn(&str) -> Option<TooOld> + Send + Sync;
 type Listens = dyn Fn(&str, Interpreter) -> Option<bool> + Send + Sync;
+
+/// What does not know a hook's `sleep`.
+#[derive(Copy, Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum TooOld {
+    /// A mutating webhook, which drops it.
+    Webhook,
+    /// Kubernetes itself.
+    Kubernetes,
+}
 
 /// A line of a script or a pipeline that changes objects or manifests.
 pub struct Command {
@@ -48,7 +56,7 @@ pub struct Repositories {
     commands: Box<Commands>,
     applied: Box<Holds>,
     listens: Box<Listens>,
-    old_cluster: Box<Versions>,
+    old_cluster: Box<Ages>,
     one_node: Box<Teller>,
     given_up: Box<Holds>,
 }
@@ -83,10 +91,10 @@ impl Repositories {
         Self { listens: Box::new(listens), ..self }
     }
 
-    /// Takes who tells the version of an old cluster that the repository around a location makes.
+    /// Takes who tells what is too old in the cluster that the repository around a location makes.
     #[must_use]
-    pub fn with_old_clusters(self, version: impl Fn(&str) -> Option<Version> + Send + Sync + 'static) -> Self {
-        Self { old_cluster: Box::new(version), ..self }
+    pub fn with_old_clusters(self, too_old: impl Fn(&str) -> Option<TooOld> + Send + Sync + 'static) -> Self {
+        Self { old_cluster: Box::new(too_old), ..self }
     }
 
     /// Takes who finds the document that says that the cluster of the repository around a location has a single node.
@@ -229,9 +237,10 @@ impl Cluster<'_> {
         self.beside.as_ref()?.locations.get(object.span.source.0 as usize).copied()
     }
 
-    /// The version of an old cluster that an object's repository makes, unless the user has named one.
-    pub(super) fn old_cluster_of(&self, object: &Object) -> Option<Version> {
-        (self.beside.as_ref().filter(|_| !self.names_version)?.repositories.old_cluster)(self.location_of(object)?)
+    /// What is too old in the cluster of an object's repository. A version that the user names comes first.
+    pub(in crate::cluster) fn too_old_for(&self, object: &Object) -> Option<TooOld> {
+        let found = (self.beside.as_ref()?.repositories.old_cluster)(self.location_of(object)?);
+        found.filter(|it| *it == TooOld::Webhook || !self.names_version)
     }
 
     pub(super) fn read(&self, repository: &Repository, path: &str) -> Option<String> {

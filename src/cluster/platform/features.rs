@@ -73,8 +73,7 @@ impl Cluster<'_> {
 
     /// Whether a container may get the kubelet's own `sleep`, for which an old cluster would refuse its pods.
     pub(in crate::cluster) fn may_sleep(&self, container: ContainerRef<'_>) -> bool {
-        let made = || self.old_cluster_of(container.workload.object);
-        self.may_use(Feature::NativeSleep) && made().is_none_or(|version| Feature::NativeSleep.is_in(version))
+        self.may_use(Feature::NativeSleep) && self.too_old_for(container.workload.object).is_none()
     }
 
     /// Whether that patch release has it, or some if none is named.

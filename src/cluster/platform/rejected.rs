@@ -90,7 +90,8 @@ impl Cluster<'_> {
         if !self.may_be_completed(workload) {
             found.extend(lacks(workload));
             let is_explained = |it: &Required| {
-                self.has_misspelled_field_in(workload.object.span) || self.awaits_values && it.field == "port"
+                self.has_misspelled_field_in(workload.object.span)
+                    || self.awaits_values && ["port", "topologyKey"].contains(&it.field)
             };
             found.extend(required::missing(&template.spec).filter(|it| !is_explained(it)).map(Rejection::Required));
         }

@@ -238,7 +238,9 @@ impl Cluster<'_> {
             !files && folders().any(|folder| is_within(folder, &mount.path) || may_hold_data(&mount.path, folder))
         });
         let official = image.filter(|image| system.is_official(image));
-        let own = image.filter(|image| system.is_of_makers(image)).zip(system.own_volume.as_ref());
+        let is_untold = !container.env_from && container.words().next().is_none() && !has_settings(container);
+        let own =
+            official.or(image.filter(|image| is_untold && system.is_of_makers(image))).zip(system.own_volume.as_ref());
         let covered =
             |path: &str| own.filter(|(image, own)| own.hides(path, image)).map(|(_, own)| own.folder.as_str());
         let is_used = |path: &str| home_beside(path).is_none() && covered(path).is_none();

@@ -126,13 +126,14 @@ impl Cluster<'_> {
                 && self.monitors_of(service).any(|monitor| monitor.ports.iter().any(|port| port == name))
     }
 
-    /// Whether the pods call a port after metrics, and no way from outside leads to it.
+    /// Whether the pods call a port after metrics alone, and no client is in sight. Loki serves all on `http-metrics`.
     fn leads_to_metrics(&self, service: Of<'_, Service>, port: &ServicePort) -> bool {
         let containers = self.workloads_of_service(service).take(1).flat_map(|workload| self.containers(workload));
         let mut names = containers.flat_map(|it| declared(it, port)).map(|it| it.name.known()).peekable();
         names.peek().is_some()
-            && names.all(|name| name.is_some_and(|name| is_for_metrics(name) || name == "prometheus"))
+            && names.all(|name| name.is_some_and(|name| name == "metrics" || name == "prometheus"))
             && self.is_inside(service)
+            && !self.is_called(service)
     }
 
     /// The ServiceMonitors near a Service that select it.

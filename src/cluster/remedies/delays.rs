@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use crate::cluster::numbers::shutdown::DEFAULT_GRACE_PERIOD;
 use crate::cluster::platform::shellless::runs_on_windows;
-use crate::cluster::{Cluster, ContainerRef, Feature, whole_seconds};
+use crate::cluster::{Cluster, ContainerRef, Feature, TooOld, whole_seconds};
 use crate::hook::{self, Ineffective};
 use crate::model::Action;
 
@@ -182,7 +182,8 @@ impl Cluster<'_> {
     fn advise_delay(&self, container: ContainerRef<'_>, delay: i64) -> String {
         // The kubelet's own `sleep` needs no binary in the image.
         let is_native = self.may_sleep(container);
-        let is_later = !is_native && self.lacks_sleep(container);
+        let is_dropped = self.too_old_for(container.workload.object) == Some(TooOld::Webhook);
+        let is_later = !is_native && !is_dropped && self.lacks_sleep(container);
         let hook = if is_later || is_native {
             format!("{{preStop: {{sleep: {{seconds: {delay}}}}}}}")
         } else {
@@ -212,6 +213,9 @@ impl Cluster<'_> {
         }
         if self.overlaps_on_files(container.workload) && !self.is_never_two(container.workload) {
             advice.push_str(", if the next pod can use its volume meanwhile");
+        }
+        if is_dropped {
+            return format!("{advice}, with an image that has `sleep`: CAST AI's webhook may drop the kubelet's own");
         }
         if is_later {
             let until = "take an image that has `sleep`, or let the program itself wait";

@@ -3,15 +3,13 @@
 use std::cell::LazyCell;
 
 use super::{At, DROPPED, Fields, REQUIRED, Reader, Schema, wording};
-use crate::model::fields::{Mapping, around_strings};
+use crate::model::fields::{ACTIONS, Mapping, around_strings};
 use crate::model::placeholder;
 use crate::model::read::{Problem, ProblemKind};
 use crate::model::spelling::{self, Advice};
 use crate::yaml::{Entry, Node, Value};
 
 const TWICE: &str = "it is written where it belongs, too";
-
-const ACTIONS: &[&str] = &["exec", "grpc", "httpGet", "sleep", "tcpSocket"];
 
 impl Reader {
     /// The fields of a mapping, of which one may also have been meant for a mapping inside it, or be said elsewhere.

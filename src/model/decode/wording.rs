@@ -4,12 +4,15 @@ use super::At;
 use crate::repair::{Repair, Value};
 use crate::yaml::{self, Node, Style};
 
-/// What an option is whose value is missing behind a colon: `--listen=:`.
+/// What an address is whose port is missing: `--listen=:`.
 pub(crate) const BARE_COLON: &str = "a mapping, as nothing follows its colon";
 
-/// Whether a mapping is a program's option with a colon in it.
-fn is_option(node: Node<'_>) -> bool {
-    node.entries().len() == 1 && node.entries().all(|it| it.key.starts_with('-') || it.key.contains(['=', '/']))
+/// Whether a mapping is an address with nothing behind its colon.
+fn lacks_port(node: Node<'_>) -> bool {
+    let is_host = |key: &str| {
+        key.contains("://") || ["=", "0.0.0.0", "127.0.0.1", "localhost"].iter().any(|it| key.ends_with(it))
+    };
+    node.entries().len() == 1 && node.entries().all(|it| is_host(it.key) && it.value.value() == yaml::Value::Null)
 }
 
 pub(super) fn found(node: Node<'_>) -> String {
@@ -26,9 +29,7 @@ pub(super) fn found(node: Node<'_>) -> String {
         }
         yaml::Value::Str(_) => "a string".to_owned(),
         yaml::Value::Sequence => "a list".to_owned(),
-        yaml::Value::Mapping if is_option(node) && node.entries().all(|it| it.value.value() == yaml::Value::Null) => {
-            BARE_COLON.to_owned()
-        }
+        yaml::Value::Mapping if lacks_port(node) => BARE_COLON.to_owned(),
         yaml::Value::Mapping => "a mapping".to_owned(),
     }
 }
@@ -152,9 +153,9 @@ pub(super) fn quotes<'t>(values: impl Iterator<Item = Node<'t>>) -> String {
 pub(super) fn collection(at: At<'_>, due: &str) -> Wording {
     match (due, at.name, at.node.value()) {
         ("a list", "command" | "args", yaml::Value::Str(text)) => command_line(at, text),
-        ("a mapping", "image", yaml::Value::Str(_)) => {
-            Wording::only("move this item from `volumes` to `containers`; a volume has `image: {reference: …}`")
-        }
+        ("a mapping", "image", yaml::Value::Str(_)) => Wording::only(
+            "write `image: {reference: …}`; if it is a container, move this item from `volumes` to `containers`",
+        ),
         // That of a Service behind an Ingress; every other port is a number or a name by itself.
         ("a mapping", "port", yaml::Value::Int(number)) => {
             Wording::of(at, &format!("{{number: {number}}}"), Value::map([("number", number.into())]))

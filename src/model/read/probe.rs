@@ -1,7 +1,9 @@
 //! Probes and hooks.
 
 use crate::model::decode::Fields;
-use crate::model::fields::{EXEC, GRPC, HANDLER, HTTP_GET, HTTP_HEADER, LIFECYCLE, Mapping, PROBE, SLEEP, TCP_SOCKET};
+use crate::model::fields::{
+    ACTIONS, EXEC, GRPC, HANDLER, HTTP_GET, HTTP_HEADER, LIFECYCLE, Mapping, PROBE, SLEEP, TCP_SOCKET,
+};
 use crate::model::{Action, Actions, ContainerPort, Field, Hook, Lifecycle, PortRef, Probe, Spanned};
 use crate::yaml::Value;
 
@@ -47,8 +49,8 @@ fn actions(fields: &Fields<'_, '_>, names: &Mapping) -> Actions {
     if at.node.value() != Value::Mapping || fields.entries().any(|entry| !names.knows(entry.key)) {
         return Actions::Unknown;
     }
-    let is_action = |key: &str| matches!(key, "exec" | "grpc" | "httpGet" | "sleep" | "tcpSocket");
-    let mut written = fields.entries().filter(|entry| is_action(entry.key) && entry.value.value() != Value::Null);
+    let mut written =
+        fields.entries().filter(|entry| ACTIONS.contains(&entry.key) && entry.value.value() != Value::Null);
     match (written.next(), written.next()) {
         (None, _) => Actions::None,
         (Some(_), None) => Actions::One,

@@ -1,7 +1,7 @@
 //! What the API server requires of probes, and of what keeps pods apart.
 //! Source: kubernetes `pkg/apis/core/validation/validation.go`.
 
-use crate::model::{Action, Container, PodSpec, Spanned};
+use crate::model::{Action, Container, PodSpec, Selector, Spanned};
 use crate::source::Span;
 
 /// A field that is missing, and has no default.
@@ -32,7 +32,9 @@ pub(super) fn missing(spec: &PodSpec) -> impl Iterator<Item = Required> {
             .filter_map(move |(lacks, field, help)| lacks.then_some(Required { owner, place, field, help }))
     });
     let terms = spec.affinity.anti_required.iter().chain(&spec.affinity.anti_preferred);
-    let terms = terms.filter(|it| it.topology_key.is_absent());
+    // Where the key has only slipped further in, to add one would not help.
+    let is_plain = |selector: &Selector| selector.labels.get("topologyKey").is_none();
+    let terms = terms.filter(move |it| it.topology_key.is_absent() && it.selector.as_ref().is_some_and(is_plain));
     let terms = terms.map(|it| Required {
         owner: "an anti-affinity",
         place: it.place.place(),
