@@ -35,6 +35,9 @@ pub(super) struct Action {
     pub(super) rounds: Rc<BTreeMap<(usize, usize), usize>>,
 }
 
+/// What Go prints for a key that is not there.
+const NO_VALUE: &str = "<no value>";
+
 impl Trace {
     /// Reads what a marked template printed.
     pub(super) fn read(marked: &str) -> Self {
@@ -46,7 +49,11 @@ impl Trace {
         loop {
             let open = rest.find(OPEN);
             let text = rest.get(..open.unwrap_or(rest.len())).unwrap_or("");
-            trace.push(text, &actions, written);
+            match written {
+                // Helm takes this out of its output, but cannot see it in base64. Source: helm `pkg/engine/engine.go`.
+                None if text.contains(NO_VALUE) => trace.push(&text.replace(NO_VALUE, ""), &actions, None),
+                _ => trace.push(text, &actions, written),
+            }
             if let Some((_, offset)) = &mut written {
                 *offset += text.len();
             }
@@ -145,5 +152,10 @@ mod tests {
         let round = |offset| trace.at(offset).unwrap().0.actions[0].rounds[&(0, 1)];
         assert_eq!((round(0), round(1)), (1, 2));
         assert_eq!(trace.extent(1, 0), Some(1..2));
+    }
+
+    #[test]
+    fn a_missing_value_prints_nothing() {
+        assert_eq!(Trace::read("⟦t0:0⟧a: '⟦a0:1⟧<no value>⟦/⟧⟦t0:12⟧'").text, "a: ''");
     }
 }
