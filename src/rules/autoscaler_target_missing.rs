@@ -1,5 +1,5 @@
 use crate::cluster::{Cluster, Feature, MissedTarget};
-use crate::finding::Finding;
+use crate::finding::{Finding, Severity};
 use crate::model::group_of;
 use crate::repair::Repair;
 
@@ -11,6 +11,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
             MissedTarget::Name(_, meant) | MissedTarget::Namespace(meant) => Some(meant),
             MissedTarget::Group(target, _) => cluster.named_by(autoscaler, target),
         };
+        let is_of_release = missed.lacks_release();
         let pods = meant.and_then(|meant| cluster.replicas_of(meant).declared);
         // That this autoscaler asks for several proves nothing.
         let obstacle = meant.and_then(|meant| match pods {
@@ -82,6 +83,10 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
                 .help
                 .map(|help| format!("{help}; raise its minimum to {enough} with that, or the budget may block drains"));
             finding.repair = None;
+        }
+        if is_of_release {
+            let help = "give `helm template` the name of the release, or let the chart print both names alike";
+            finding = finding.help(help).severity(Severity::Info);
         }
         out.push(finding.about(autoscaler.subject()));
     }

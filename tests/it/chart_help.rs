@@ -243,10 +243,14 @@ fn a_template_that_is_switched_off_is_not_refused() {
 }
 
 #[test]
-fn a_minus_without_its_space_is_explained() {
+fn usual_slips_in_a_template_are_explained() {
     let Some((chart, write)) = begin_chart("") else { return };
     write("templates/web.yaml", &format!("{{{{- if true }}}}\n{WEB}{{{{-end }}}}\n"));
     advises(&chart, "syntax-error", "write a space behind `{{-`");
+    for (action, help) in [("{{ if true }}", "close each `if`"), ("{{ .Values.a-b }}", "by `index .Values")] {
+        write("templates/web.yaml", &format!("{action}\n{WEB}"));
+        advises(&chart, "syntax-error", help);
+    }
 }
 
 #[test]

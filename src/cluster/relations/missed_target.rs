@@ -14,6 +14,15 @@ pub enum MissedTarget<'c> {
     Name(&'c TargetRef, WorkloadRef<'c>),
 }
 
+impl MissedTarget<'_> {
+    /// Whether both names are one in a release that is called after its chart, and `helm template` was given none.
+    pub fn lacks_release(&self) -> bool {
+        let Self::Name(target, workload) = self else { return false };
+        let own = workload.object.name().strip_prefix("release-name-");
+        own.is_some() && own == target.name.known().map(String::as_str)
+    }
+}
+
 impl Cluster<'_> {
     /// Why an autoscaler certainly scales nothing.
     pub fn missed_target<'c>(&'c self, autoscaler: Of<'c, Autoscaler>) -> Option<MissedTarget<'c>> {

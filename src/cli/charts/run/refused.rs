@@ -10,6 +10,15 @@ use crate::model::{Problem, ProblemKind};
 use crate::source::{Span, to_u32};
 use crate::yaml::{self, SyntaxError};
 
+/// What to do about the usual mistakes in a template.
+fn help_for(words: &str) -> Option<&'static str> {
+    match words {
+        "unexpected EOF" => Some("close each `if`, `range`, `with` and `define` by an `{{ end }}`"),
+        "bad character U+002D '-'" => Some("no name may have a dash: read such a key by `index .Values \"a-key\"`"),
+        _ => None,
+    }
+}
+
 impl Run<'_> {
     /// What can be had of a chart that Helm refuses: its own objects, if all that it lacks are other charts, secrets, or
     /// values that no rule reads.
@@ -69,10 +78,7 @@ impl Run<'_> {
         // Of "bad number syntax" Helm only passes on the letters that were taken for a number.
         let (words, help) = match words.strip_prefix("\"-").filter(|_| text.contains("{{-")) {
             Some(_) => ("a minus right before a word begins a number", Some("write a space behind `{{-`".to_owned())),
-            None if words == "unexpected EOF" => {
-                (words.as_str(), Some("close each `if`, `range`, `with` and `define` by an `{{ end }}`".to_owned()))
-            }
-            None => (words.as_str(), None),
+            None => (words.as_str(), help_for(&words).map(str::to_owned)),
         };
         let message = format!("Helm refuses this template: {words}");
         Some(Problem { kind: ProblemKind::Syntax, span, message, help, related: None, repair: None })
