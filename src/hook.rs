@@ -24,6 +24,7 @@ use std::time::Duration;
 pub use describe::behind_delay;
 pub use dockerfile::{Call, Dockerfile, copied, dockerfile};
 pub use entrypoint::{Entrypoint, Frame, Pid1, entrypoint, entrypoint_in};
+pub(crate) use plain::in_shell;
 pub use plain::{join_words, split_words};
 pub(crate) use wrappers::without_version;
 
@@ -65,8 +66,6 @@ pub fn evaluate_in(handler: &Handler<'_>, around: &Surroundings<'_, '_>) -> Hook
 
 /// For how long a command would delay at least, were it not for a mistake in how it is written.
 pub(crate) fn meant_delay(command: &[&str], mistake: &Ineffective) -> Duration {
-    let in_shell =
-        |script: &str| vec!["sh".to_owned(), "-c".to_owned(), script.trim_end_matches([' ', '&']).to_owned()];
     let meant = match mistake {
         Ineffective::SplitScript { script, rest } => in_shell(&format!("{script} {}", rest.join(" "))),
         Ineffective::ShellSyntaxWithoutShell { .. } => {

@@ -46,6 +46,13 @@ const INTERPRETERS: &[&str] = &[
 const OPERATORS: &[&str] =
     &["&&", "||", ";", "|", "&", ">", ">>", "<", "2>&1", ">/dev/null", "2>/dev/null", "&>/dev/null"];
 
+/// The command by which a shell reads a script; without a last `&`, behind which it would end at once.
+pub(crate) fn in_shell(script: &str) -> Vec<String> {
+    let script = script.trim_end();
+    let waiting = script.strip_suffix('&').filter(|rest| !rest.ends_with('&')).map_or(script, str::trim_end);
+    vec!["sh".to_owned(), "-c".to_owned(), waiting.to_owned()]
+}
+
 /// The certain mistake in a command without a shell.
 pub(super) fn mistake(command: &[&str]) -> Option<Ineffective> {
     let program = command.first()?;

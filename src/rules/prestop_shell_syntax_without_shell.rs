@@ -34,7 +34,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
 fn advice(words: &[&str]) -> String {
     let (what, words) = match hook::split_words(words) {
         Some(split) => ("split the words", split),
-        None => ("let a shell read it", in_shell(words)),
+        None => ("let a shell read it", hook::in_shell(&hook::join_words(words))),
     };
     let quoted: Vec<String> = words.iter().map(|word| format!("{word:?}")).collect();
     format!("{what}: `command: [{}]`", quoted.join(", "))
@@ -47,15 +47,7 @@ fn repair(cluster: &Cluster, container: ContainerRef<'_>, words: &[&str]) -> Opt
             // Any other command would run for the first time.
             (Repair::safe("split the words").risky_if(!cluster.hook_only_sleeps(container)), split)
         }
-        None => (Repair::risky("let a shell read the command"), in_shell(words)),
+        None => (Repair::risky("let a shell read the command"), hook::in_shell(&hook::join_words(words))),
     };
     cluster.rewrite_hook(repair, container, 0..words.len(), by.into_iter().map(Value::from).collect())
-}
-
-/// Without a last `&`, behind which a shell would end at once.
-fn in_shell(words: &[&str]) -> Vec<String> {
-    let script = hook::join_words(words);
-    let script = script.trim_end();
-    let waiting = script.strip_suffix('&').filter(|rest| !rest.ends_with('&')).map_or(script, str::trim_end);
-    vec!["sh".to_owned(), "-c".to_owned(), waiting.to_owned()]
 }

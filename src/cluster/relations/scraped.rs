@@ -121,9 +121,9 @@ impl Cluster<'_> {
         let by_annotation = annotations.value("prometheus.io/scrape") == Some("true")
             && annotated.is_some_and(|wanted| number(port) == Some(wanted) || target == Some(PortRef::Number(wanted)));
         by_annotation
-            || self.leads_to_metrics(service, port)
             || !name.is_empty()
                 && self.monitors_of(service).any(|monitor| monitor.ports.iter().any(|port| port == name))
+            || self.leads_to_metrics(service, port)
     }
 
     /// Whether the pods call a port after metrics alone, and no client is in sight. Loki serves all on `http-metrics`.
