@@ -1,12 +1,11 @@
 //! Probes that say the same whatever happens, or give up at once.
 
 use crate::cluster::{Cluster, ContainerRef};
+use crate::hook::{always_succeeds, ends_well};
 use crate::model::{Action, Probe};
 
 /// Source: kubernetes `pkg/apis/core/v1/defaults.go`, `SetDefaults_Probe`: for 0 as well.
 const DEFAULT_TIMEOUT: i64 = 1;
-/// Commands that succeed whatever happens in the container.
-const SUCCEEDING: &[&str] = &["true", ":", "echo", "printf", "date", "hostname", "pwd", "whoami"];
 
 /// Which question a probe answers.
 #[derive(Copy, Clone, Debug, PartialEq, Eq)]
@@ -60,36 +59,14 @@ impl Probe {
         let shell = matches!(program.rsplit('/').next(), Some("sh" | "bash" | "ash" | "dash"));
         let idle = match arguments {
             [flag, script] if shell && flag.starts_with('-') && flag.ends_with('c') => {
-                // With `-e` the first command that fails is the last.
-                let may_leave = flag.contains('e') && script.trim().trim_end_matches(';').contains([';', '\n']);
-                if ends_well(script) && !may_leave { Idle::EndsWell } else { idle_pipe(script)? }
+                if ends_well(script, flag.contains('e')) { Idle::EndsWell } else { idle_pipe(script)? }
             }
-            _ if !shell && SUCCEEDING.contains(&program.rsplit('/').next()?) => Idle::EndsWell,
+            _ if !shell && always_succeeds(program) => Idle::EndsWell,
             _ => return None,
         };
         let text = words.join(" ");
         Some((if text.chars().count() > 40 { format!("{program} …") } else { text }, idle))
     }
-}
-
-/// Whether a script ends with success, whatever its commands say.
-fn ends_well(script: &str) -> bool {
-    let script = script.trim().trim_end_matches(';').trim_end();
-    let start =
-        ["||", "&&", ";", "\n"].iter().filter_map(|end| Some(script.rfind(end)? + end.len())).max().unwrap_or(0);
-    let (before, last) = script.split_at_checked(start).unwrap_or(("", script));
-    let last = last.trim();
-    let succeeds = last == "exit 0" || last.split_whitespace().next().is_some_and(|name| SUCCEEDING.contains(&name));
-    // `check && echo ok` fails with its check, and so does a script that leaves early.
-    let may_leave = ["exit", "set -o", "return", "exec", "if ", "case ", "until ", "while ", "{", "("]
-        .iter()
-        .any(|word| before.contains(word));
-    let mut options = before.split("set -").skip(1).filter_map(|rest| rest.split([';', '&', '\n']).next());
-    let may_leave = may_leave
-        || options.any(|letters| letters.contains('e'))
-        || before.split([';', '&', '\n']).any(|it| matches!(it.split_whitespace().next(), Some("." | "source")));
-    let plain = !last.contains(['$', '`', '>', '<', '|', ')', '}']);
-    succeeds && plain && !may_leave && !before.trim_end_matches([' ', '\t', '\n', '\\']).ends_with("&&")
 }
 
 /// Why a script that is one pipe cannot fail.
@@ -111,38 +88,5 @@ fn idle_pipe(script: &str) -> Option<Idle> {
             (word.chars().all(is_plain) && !word.starts_with('-')).then_some(Idle::FindsItself)
         }
         _ => None,
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::ends_well;
-
-    #[test]
-    fn scripts_that_cannot_fail_are_told_from_those_that_can() {
-        for script in [
-            "exit 0",
-            "true",
-            "curl localhost || true",
-            "echo ok",
-            "ps aux; exit 0",
-            "cat /x || exit 0",
-            "set -x; check; echo ok",
-        ] {
-            assert!(ends_well(script), "{script}");
-        }
-        for script in ["set -xe\ncheck\necho ok", "check && \\\n  echo ok", "until check; do sleep 1; done; echo ok"] {
-            assert!(!ends_well(script), "{script}");
-        }
-        for script in [
-            "curl localhost",
-            "check && echo ok",
-            "if x; then exit 1; fi; exit 0",
-            "set -e; x; echo ok",
-            "test -f /x || exit 1",
-            "echo $(x) | grep y",
-        ] {
-            assert!(!ends_well(script), "{script}");
-        }
     }
 }
