@@ -482,6 +482,7 @@ fn a_mistake_in_a_template_is_told_once_and_by_what_it_costs() {
     let Some((project, write)) = begin_chart("") else { return };
     for (lines, rule, severity) in [
         ("env:\n      - {name: A}\n    env:\n      - {name: B}", "duplicate-key", "error"),
+        ("env: [{name: A}]\n    env: [{name: B}]", "duplicate-key", "error"),
         ("args:\n      - --listen=:{{ .Values.port }}", "wrong-type", "info"),
         ("args:\n      - --prefix=session:", "wrong-type", "error"),
         ("livenessProbe: {path: /, port: 80}", "misspelled-field", "error"),

@@ -149,7 +149,7 @@ fn is_said_again(problem: &Problem, text: &str) -> bool {
 /// definition prints the usual value, and what comes after it another.
 fn replace_by_last(problem: &mut Problem, text: &str) {
     let line = text.get(problem.span.start as usize..).and_then(|rest| rest.lines().next()).unwrap_or("");
-    let is_single = !line.trim_end().ends_with([':', '|', '>', '{', '[']);
+    let is_single = !line.trim_end().ends_with([':', '|', '>', '{', '[', ']']);
     let Some(help) = problem.help.as_deref().filter(|_| problem.kind == ProblemKind::DuplicateKey) else { return };
     let Some(help) = help.strip_suffix(LOSS) else { return };
     if is_single && help.starts_with("keep one") {
