@@ -51,7 +51,7 @@ pub(crate) use platform::own_image::{OwnImages, perhaps_own};
 pub use platform::pin::Pin;
 pub use platform::process::{Blocked, Process, Starter};
 pub use platform::refusal::{AmountFault, BudgetRefusal, StrategyRefusal};
-pub use platform::rejected::{Rejection, ZeroRejection};
+pub use platform::rejected::{Rejection, ServiceRejection, ZeroRejection};
 pub use platform::served::Unserved;
 pub use platform::shellless::Unstartable;
 pub use platform::spot::Spot;
@@ -148,6 +148,8 @@ pub struct Cluster<'o> {
     asked_by_webhooks: OnceLock<HashSet<u32>>,
     /// The workloads whose pods have to pass their own webhook.
     blocked_by_webhooks: OnceLock<HashSet<u32>>,
+    /// By the names of Services, the workloads that are told them.
+    callers: OnceLock<HashMap<String, Vec<u32>>>,
     /// What readiness probes ask of which program.
     probed_programs: OnceLock<remedies::readiness::ProbedPrograms>,
     /// The Namespaces, by their names.
@@ -320,6 +322,7 @@ impl<'o> Cluster<'o> {
             namesakes: OnceLock::new(),
             asked_by_webhooks: OnceLock::new(),
             blocked_by_webhooks: OnceLock::new(),
+            callers: OnceLock::new(),
             probed_programs: OnceLock::new(),
             namespaces: OnceLock::new(),
             is_chart: false,

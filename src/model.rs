@@ -35,6 +35,7 @@ pub(crate) use decode::BARE_COLON;
 pub use decode::{DROPPED, REQUIRED};
 pub use delivery::{ArgoSync, Delivery, Folder, Kept};
 pub use field::{Amount, Field, Label, Labels, Spanned};
+pub(crate) use fields::ACTIONS;
 pub use kinds::{group_of, is_custom, relevant};
 pub(crate) use kinds::{is_postgres, is_wanted};
 pub(crate) use kubectl::{kubectl, resource};

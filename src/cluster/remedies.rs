@@ -39,6 +39,11 @@ impl Cluster<'_> {
         if self.has_hook(container) || self.may_be_deposed(container) || self.suffers_from_delay(container.workload) {
             return None;
         }
+        // A proxy that outlasts its application answers with errors. One that clients reach, too, has a fix of its own, which
+        // comes first.
+        if self.application_behind(container).is_some_and(|it| self.is_exposed(it) && self.stops_too_early(it)) {
+            return None;
+        }
         // A member hands over what it leads at SIGTERM, and may lose its name in DNS when it is deleted.
         let may_lead = container.workload.is_stateful() && self.store_of(container.workload).is_some();
         let repair = Repair::safe(format!("add a preStop delay of {delay} s"))
@@ -163,10 +168,13 @@ impl Cluster<'_> {
         let meant = self.ineffective(container).map(|why| whole_seconds(meant_delay(&self.hook_words(container), why)));
         let Some(delay) = meant.filter(|delay| *delay > 0) else { return (step, repair) };
         let Some(enough) = self.short_grace(container, delay) else { return (step, repair) };
-        let (help, workload) = (format!("{step}, and set `{GRACE}: {enough}`"), container.workload);
-        if self.grace_of(workload).is_some_and(|grace| delay < grace.seconds) {
-            return (help, repair);
+        let (raise, workload) = (format!("set `{GRACE}: {enough}`"), container.workload);
+        if let Some(left) =
+            self.grace_of(workload).map(|grace| grace.seconds.saturating_sub(delay)).filter(|left| *left > 0)
+        {
+            return (format!("{step}; if the program needs more than the {left} s that this leaves, {raise}"), repair);
         }
+        let help = format!("{step}, and {raise}");
         let repair = repair.filter(|_| !self.minds_a_slow_stop(workload));
         (help, repair.and_then(|repair| self.with_enough_grace(repair, container, delay)))
     }

@@ -35,7 +35,7 @@ impl Mapping {
 }
 
 /// What a probe or a hook may do.
-pub(super) const ACTIONS: &[&str] = &["exec", "grpc", "httpGet", "sleep", "tcpSocket"];
+pub(crate) const ACTIONS: &[&str] = &["exec", "grpc", "httpGet", "sleep", "tcpSocket"];
 
 const ONLY_DEPLOYMENTS: &str = "only a Deployment has it";
 const ONLY_STATEFUL_SETS: &str = "only a StatefulSet has it";

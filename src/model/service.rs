@@ -13,6 +13,10 @@ pub struct Service {
     pub selector: Option<Selector>,
     /// `ports`
     pub ports: Vec<ServicePort>,
+    /// Whether `ports` is absent.
+    pub lacks_ports: bool,
+    /// Whether `externalIPs` is written.
+    pub has_external_ips: bool,
     /// `type`
     pub kind: Field<String>,
     /// `clusterIP`
@@ -48,6 +52,8 @@ pub struct ServicePort {
     pub port: Field<i64>,
     /// `targetPort`; the same as `port` when absent.
     pub target: Field<PortRef>,
+    /// `nodePort`
+    pub node_port: Field<i64>,
     /// `appProtocol`, in small letters.
     pub app_protocol: Option<String>,
     /// `protocol`

@@ -1,6 +1,6 @@
-use crate::cluster::{Cluster, Feature, Of, Rejection, WorkloadRef, ZeroRejection, select_new};
+use crate::cluster::{Cluster, Feature, Of, Rejection, ServiceRejection, WorkloadRef, ZeroRejection, select_new};
 use crate::finding::{Finding, Severity};
-use crate::model::{Actions, Autoscaler, Spanned, thousandths};
+use crate::model::{Actions, Autoscaler, Service, Spanned, thousandths};
 use crate::words::OF_THE_PODS;
 
 pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
@@ -20,16 +20,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         let refused = format!("the API server refuses {}", object.title());
         out.push(misnamed(&refused, name).about(object.subject()));
     }
-    for (service, port) in cluster.nameless_ports() {
-        let refused = format!("the API server refuses {}", service.title());
-        let finding = match port.name.set().filter(|name| !name.is_empty()) {
-            Some(name) => Finding::at(name.span, format!("{refused}: two of its ports are called `{}`", name.value))
-                .label("taken"),
-            None => Finding::at(port.place.place(), format!("{refused}: it has several ports, and one has no name"))
-                .label("no `name`"),
-        };
-        out.push(finding.help("give each port a name of its own").about(service.subject()));
-    }
+    out.extend(cluster.services().filter_map(|service| of_service(cluster, service)));
     for autoscaler in cluster.autoscalers() {
         let Some((field, due)) = autoscaler.rejection() else {
             out.extend(without_target(cluster, autoscaler).or_else(|| to_zero(cluster, autoscaler)));
@@ -49,6 +40,34 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
             .about(autoscaler.subject()),
         );
     }
+}
+
+fn of_service(cluster: &Cluster, service: Of<'_, Service>) -> Option<Finding> {
+    const NAME: &str = "give each port a name of its own";
+    let refused = |place, why: &str| Finding::at(place, format!("the API server refuses {}: {why}", service.title()));
+    let finding = match cluster.service_rejection(service)? {
+        ServiceRejection::NoPorts(place) => refused(place, "it has no port")
+            .label("no `ports`")
+            .help("add `ports`, or `clusterIP: None` if it is only there for the addresses of its pods"),
+        ServiceRejection::NamelessPort(place) => {
+            refused(place, "it has several ports, and one has no name").label("no `name`").help(NAME)
+        }
+        ServiceRejection::SamePortName(name) => {
+            refused(name.span, &format!("two of its ports are called `{}`", name.value)).label("taken").help(NAME)
+        }
+        ServiceRejection::OnlyInside(field, place) => {
+            refused(place, &format!("its type `ClusterIP` allows no `{field}`"))
+                .label("for traffic from outside")
+                .help(format!("remove each `{field}`, or write `type: NodePort` if it is to be reached from outside"))
+        }
+        ServiceRejection::Headless(kind, place) => refused(place, &format!("its type `{kind}` needs an address"))
+            .label("no address")
+            .help("write `type: ClusterIP`, and add a second Service for clients from outside"),
+        ServiceRejection::Letters(written, due) => refused(written.span, &format!("it knows no `{}`", written.value))
+            .label("not as the API spells it")
+            .help(format!("write `{due}`")),
+    };
+    Some(finding.about(service.subject()))
 }
 
 fn without_target(cluster: &Cluster, autoscaler: Of<'_, Autoscaler>) -> Option<Finding> {

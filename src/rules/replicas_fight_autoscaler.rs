@@ -8,9 +8,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
             continue;
         };
         let decides = |autoscaler: &Of<'_, Autoscaler>| {
-            cluster.is_served(autoscaler.object)
-                && autoscaler.old_target.is_none()
-                && cluster.missed_target(*autoscaler).is_none()
+            cluster.is_accepted(*autoscaler) && cluster.missed_target(*autoscaler).is_none()
         };
         let Some(autoscaler) = cluster.autoscalers_of(workload).find(decides) else { continue };
         let bounds = (autoscaler.minimum(), autoscaler.max.known().copied());

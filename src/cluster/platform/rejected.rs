@@ -2,15 +2,17 @@
 //! Source: kubernetes `pkg/apis/apps/validation/validation.go` and `pkg/apis/core/validation/validation.go`.
 
 mod required;
+mod service;
 
 use std::collections::BTreeSet;
 
 use self::required::Required;
+pub use self::service::ServiceRejection;
 use crate::cluster::relations::select::{Match, matches};
 use crate::cluster::{Cluster, Distance, Feature, Of, WorkloadRef, port_name_mistake};
 use crate::model::{
     Actions, Autoscaler, AutoscalerKind, BARE_COLON, Body, Container, Field, Label, Labels, Object, PodTemplate, Probe,
-    Problem, Selector, Service, ServicePort, Spanned, Volume, WorkloadKind,
+    Problem, Selector, Spanned, Volume, WorkloadKind,
 };
 use crate::near::nearest;
 use crate::source::Span;
@@ -173,20 +175,6 @@ impl Cluster<'_> {
         })
     }
 
-    /// The Services with several ports, each with its first port that has no name, or that of an earlier one. A patch, which
-    /// mostly has no selector, names ports by their numbers.
-    pub fn nameless_ports(&self) -> impl Iterator<Item = (Of<'_, Service>, &ServicePort)> {
-        self.services().filter(|service| service.ports.len() > 1 && service.selector.is_some()).filter_map(|service| {
-            let mut names = BTreeSet::new();
-            let is_nameless =
-                |port: &&ServicePort| port.name.is_absent() || port.name.known().is_some_and(String::is_empty);
-            let ports = || service.body.ports.iter();
-            let taken = || ports().find(|port| port.name.known().is_some_and(|name| !names.insert(name)));
-            let port = ports().find(is_nameless).or_else(taken)?;
-            (!self.has_kustomization_near(service.object)).then_some((service, port))
-        })
-    }
-
     /// Whether a name has a gap where whoever installs the chart gives a value: `-web`, of `{{ .Values.name }}-web`.
     fn awaits_part(&self, name: &str) -> bool {
         self.awaits_values
@@ -228,6 +216,14 @@ pub enum ZeroRejection {
 }
 
 impl Cluster<'_> {
+    /// Whether an autoscaler reaches the cluster, and so has a say in the number of pods.
+    pub fn is_accepted(&self, autoscaler: Of<'_, Autoscaler>) -> bool {
+        self.is_served(autoscaler.object)
+            && autoscaler.old_target.is_none()
+            && autoscaler.rejection().is_none()
+            && self.zero_rejection(autoscaler) != Some(ZeroRejection::NoMetric)
+    }
+
     /// Why the API server refuses that a HorizontalPodAutoscaler goes down to no pod. One that a cluster has was accepted.
     /// Source: kubernetes `pkg/apis/autoscaling/validation/validation.go`, `validateMetrics`.
     pub fn zero_rejection(&self, autoscaler: Of<'_, Autoscaler>) -> Option<ZeroRejection> {

@@ -1,6 +1,6 @@
 //! Which Services and ports are for those who collect metrics, and not for clients.
 
-use memchr::memmem::Finder;
+use foldhash::{HashMap, HashSet};
 
 use super::exposure::declared;
 use super::select::{Match, matches};
@@ -91,18 +91,25 @@ impl Cluster<'_> {
 
     /// Whether a container is told the name of a Service that leads to others, as in `http://shop:8080`.
     fn is_called(&self, service: Of<'_, Service>) -> bool {
-        let is_name = |c: char| c.is_ascii_alphanumeric() || c == '-';
-        let name = service.object.name();
-        let finder = Finder::new(name);
-        let names =
-            |text: &str| finder.find(text.as_bytes()).is_some() && text.split(|c| !is_name(c)).any(|word| word == name);
-        let is_behind = |id: u32| self.workloads_of_service(service).any(|workload| workload.id == id);
-        let others = self.all.workloads.iter().filter(|id| !is_behind(**id));
-        let workloads = others.filter_map(|&id| self.workload(id));
-        workloads.flat_map(|workload| self.containers(workload)).any(|container| {
-            let values = container.container.env.iter().filter_map(|variable| variable.value.as_deref());
-            values.chain(container.container.words().flatten()).any(names)
-        })
+        let behind: HashSet<u32> = self.workloads_of_service(service).map(|workload| workload.id).collect();
+        let callers = self.callers.get_or_init(|| self.find_callers()).get(service.object.name());
+        callers.into_iter().flatten().any(|id| !behind.contains(id))
+    }
+
+    fn find_callers(&self) -> HashMap<String, Vec<u32>> {
+        let services = self.objects().filter(|object| matches!(object.body, Body::Service(_)));
+        let mut callers: HashMap<_, _> = services.map(|service| (service.name().to_owned(), Vec::new())).collect();
+        let workloads = self.all.workloads.iter().filter_map(|&id| self.workload(id));
+        for container in workloads.flat_map(|workload| self.containers(workload)) {
+            let values = container.env.iter().filter_map(|variable| variable.value.as_deref());
+            let texts = values.chain(container.words().flatten());
+            for word in texts.flat_map(|text| text.split(|c: char| !c.is_ascii_alphanumeric() && c != '-')) {
+                if let Some(ids) = callers.get_mut(word) {
+                    ids.push(container.workload.id);
+                }
+            }
+        }
+        callers
     }
 
     /// Whether metrics are collected from a port that no client would look for by its name or its number. What serves clients

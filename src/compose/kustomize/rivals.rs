@@ -4,11 +4,9 @@
 use super::format::help;
 use super::object::Object;
 use crate::compose::value::{Entry, Node};
-use crate::model::{Problem, ProblemKind};
+use crate::model::{ACTIONS, Problem, ProblemKind};
 use crate::repair::{Repair, Value};
 use crate::source::Span;
-
-const HANDLERS: &[&str] = &["exec", "httpGet", "tcpSocket", "sleep", "grpc"];
 
 /// Two fields that stand side by side after a patch. A later one may still take one of them away.
 #[derive(Clone, Debug)]
@@ -23,7 +21,7 @@ pub(super) struct Rivals {
 /// Notes where a patch of the value of `key` wrote a field beside one that excludes it.
 pub(super) fn check(key: &str, merged: &Node<'_>, patch: &Node<'_>, rivals: &mut Vec<Rivals>) {
     let handlers = match key {
-        "preStop" | "postStart" | "livenessProbe" | "readinessProbe" | "startupProbe" => HANDLERS,
+        "preStop" | "postStart" | "livenessProbe" | "readinessProbe" | "startupProbe" => ACTIONS,
         "strategy" => return rivals.extend(strategy(merged, patch)),
         _ => return,
     };
@@ -55,7 +53,7 @@ impl Rivals {
         let kind = ProblemKind::WithoutEffect;
         let step = format!("write `{}: null`", old.key);
         // What the other handler does may be needed.
-        let repair = Repair::safe(&step).risky_if(HANDLERS.contains(&&*old.key));
+        let repair = Repair::safe(&step).risky_if(ACTIONS.contains(&&*old.key));
         let repair = Some(repair.set(patch.place, &[&old.key], Value::Text("null".to_owned())));
         let problem = Problem { kind, span: new.key_place, message, help: None, related, repair };
         let problem = help(problem, format!("{step} here, too"));

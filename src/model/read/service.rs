@@ -16,6 +16,7 @@ use crate::yaml::Value;
 pub(super) fn service(object: &Fields<'_, '_>) -> Service {
     let spec = object.fields("spec", &SERVICE);
     let text = |name| spec.as_ref().map(|spec| spec.text(name)).unwrap_or_default();
+    let has = |name| spec.as_ref().is_some_and(|spec| spec.get(name).is_some());
     let selector = spec.as_ref().and_then(|spec| plain_selector(spec, "selector"));
     let ports = spec.as_ref().map(|spec| spec.each("ports", &SERVICE_PORT)).unwrap_or_default();
     if let Some(spec) = &spec {
@@ -27,6 +28,8 @@ pub(super) fn service(object: &Fields<'_, '_>) -> Service {
     Service {
         selector: selector.filter(|selector| !selector.is_empty()),
         ports: ports.iter().map(port).collect(),
+        lacks_ports: !has("ports"),
+        has_external_ips: has("externalIPs"),
         kind: text("type"),
         cluster_ip: text("clusterIP"),
         publish_not_ready: spec.as_ref().map(|spec| spec.boolean("publishNotReadyAddresses")).unwrap_or_default(),
@@ -37,7 +40,6 @@ pub(super) fn service(object: &Fields<'_, '_>) -> Service {
 }
 
 fn port(fields: &Fields<'_, '_>) -> ServicePort {
-    fields.hold(&["nodePort"], &[]);
     ServicePort {
         place: fields.place(),
         name: fields.text("name"),
@@ -48,6 +50,7 @@ fn port(fields: &Fields<'_, '_>) -> ServicePort {
             Field::Set(target) if matches!(&target.value, PortRef::Name(name) if name.is_empty()) => Field::Absent,
             target => target,
         },
+        node_port: fields.int("nodePort"),
         app_protocol: fields.text("appProtocol").known().map(|it| it.to_ascii_lowercase()),
         protocol: fields.filled("protocol"),
     }

@@ -1,0 +1,76 @@
+//! What the API server refuses in a Service.
+//! Source: kubernetes `pkg/apis/core/validation/validation.go`, `validateService`.
+
+use std::collections::BTreeSet;
+
+use crate::cluster::{Cluster, Of};
+use crate::model::{Service, ServicePort, Spanned};
+use crate::source::Span;
+
+/// Why the API server refuses a Service.
+pub enum ServiceRejection<'c> {
+    /// It has an address of its own, and no port.
+    NoPorts(Span),
+    /// One of several ports has no name.
+    NamelessPort(Span),
+    /// A port has the name of an earlier one.
+    SamePortName(&'c Spanned<String>),
+    /// It is only reached from inside, and has this field for traffic from outside.
+    OnlyInside(&'static str, Span),
+    /// It is of this type, which needs an address, and headless at this place.
+    Headless(&'c str, Span),
+    /// Its type or a protocol is not in the letters that are due.
+    Letters(&'c Spanned<String>, &'static str),
+}
+
+impl Cluster<'_> {
+    /// The first reason for which the API server refuses a Service. A patch mostly has no selector.
+    pub fn service_rejection<'c>(&'c self, service: Of<'c, Service>) -> Option<ServiceRejection<'c>> {
+        let Of { id, object, body } = service;
+        body.selector.as_ref()?;
+        let is_whole = |_: &ServiceRejection<'_>| {
+            !(self.is_open || self.above.are_there || self.is_live(id) || self.has_misspelled_field_in(object.span))
+        };
+        // A chart may wait to be told its ports.
+        let of_type =
+            || against_type(body).filter(|it| !(self.awaits_values && matches!(it, ServiceRejection::NoPorts(_))));
+        let found = port_names(&body.ports).or_else(|| letters(body).or_else(of_type).filter(is_whole));
+        found.filter(|_| !self.has_kustomization_near(object))
+    }
+}
+
+fn port_names(ports: &[ServicePort]) -> Option<ServiceRejection<'_>> {
+    ports.get(1)?;
+    let nameless = ports.iter().find(|port| port.name.is_absent() || port.name.known().is_some_and(String::is_empty));
+    nameless.map(|port| ServiceRejection::NamelessPort(port.place.place())).or_else(|| {
+        let mut seen = BTreeSet::new();
+        let mut names = ports.iter().filter_map(|port| port.name.set());
+        names.find(|name| !seen.insert(name.as_str())).map(ServiceRejection::SamePortName)
+    })
+}
+
+fn letters(service: &Service) -> Option<ServiceRejection<'_>> {
+    const WORDS: &[&str] = &["ClusterIP", "ExternalName", "LoadBalancer", "NodePort", "SCTP", "TCP", "UDP"];
+    let protocols = service.ports.iter().filter_map(|port| port.protocol.set());
+    service.kind.set().into_iter().chain(protocols).find_map(|written| {
+        let due = WORDS.iter().find(|due| written.value != **due && written.eq_ignore_ascii_case(due))?;
+        Some(ServiceRejection::Letters(written, due))
+    })
+}
+
+fn against_type(service: &Service) -> Option<ServiceRejection<'_>> {
+    let kind = if service.kind.is_absent() { "ClusterIP" } else { service.kind.known()? };
+    let headless = service.cluster_ip.set().filter(|address| address.value == "None");
+    let misfit = match kind {
+        "LoadBalancer" | "NodePort" => headless.map(|address| ServiceRejection::Headless(kind, address.place())),
+        "ClusterIP" => {
+            let policy = service.external_traffic_policy.set().filter(|it| !it.is_empty() && !service.has_external_ips);
+            let port = service.ports.iter().find_map(|port| port.node_port.set().filter(|it| it.value != 0));
+            port.map(|it| ServiceRejection::OnlyInside("nodePort", it.place()))
+                .or_else(|| Some(ServiceRejection::OnlyInside("externalTrafficPolicy", policy?.place())))
+        }
+        _ => return None,
+    };
+    let needs_ports = service.lacks_ports && service.cluster_ip.is_absent();
+    misfit.or_else(|| service.spec.as_ref().filter(|_| needs_ports).map(|spec| ServiceRejection::NoPorts(spec.key)))
+}
