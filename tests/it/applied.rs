@@ -344,3 +344,27 @@ fn a_base_for_others_may_lack_what_overlays_add() {
     assert!(is_refused(plain, ""));
     assert!(is_refused(&patched, &application("small", "bases/small")));
 }
+
+#[test]
+fn a_kustomization_in_another_encoding_is_not_called_missing() {
+    let folder = project(&[("base/kustomization.yaml", ""), ("prod/kustomization.yaml", "resources: [../base]\n")]);
+    std::fs::write(folder.path().join("base/kustomization.yaml"), b"# f\xfcr alle\nresources: []\n").unwrap();
+    let (_, report, _) = run(&folder, &["--output-format=concise"]);
+    assert!(report.contains("error[syntax-error]") && !report.contains("has no kustomization"), "{report}");
+}
+
+#[test]
+fn production_counts_beside_an_overlay_that_is_alike() {
+    let web = "apiVersion: apps/v1\nkind: Deployment\nmetadata: {name: web}\nspec:\n  selector: {matchLabels: {app: web}}\n  \
+               template: {metadata: {labels: {app: web}}, spec: {containers: [{name: web, image: 'shop/web:1'}]}}\n---\n\
+               apiVersion: v1\nkind: Service\nmetadata: {name: web}\n\
+               spec: {type: LoadBalancer, selector: {app: web}, ports: [{port: 80}]}\n";
+    let folder = project(&[
+        ("base/web.yaml", web),
+        ("base/kustomization.yaml", "resources: [web.yaml]\n"),
+        ("eu/kustomization.yaml", "resources: [../base]\n"),
+        ("production/kustomization.yaml", "resources: [../base]\n"),
+    ]);
+    let (_, report, _) = run(&folder, &["--output-format=concise"]);
+    assert!(report.contains("warning[single-replica]"), "{report}");
+}

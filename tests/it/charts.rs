@@ -494,6 +494,16 @@ fn a_mistake_in_a_template_is_told_once_and_by_what_it_costs() {
 }
 
 #[test]
+fn lost_labels_matter_where_something_may_select_by_them() {
+    let Some((project, write)) = begin_chart("") else { return };
+    for (kind, severity) in [("networking.k8s.io/v1\nkind: Ingress", "info"), ("v1\nkind: Service", "error")] {
+        let labels = "  labels:\n    app: web\n  labels:\n    team: shop\n";
+        write("templates/web.yaml", &format!("apiVersion: {kind}\nmetadata:\n  name: {{{{ .Chart.Name }}}}\n{labels}"));
+        assert_eq!(severities(&project, "duplicate-key"), [severity]);
+    }
+}
+
+#[test]
 fn a_definition_is_blamed_once_for_its_keys_and_never_for_a_container() {
     let Some((project, write)) = begin_chart("") else { return };
     let labels = "{{- define \"labels\" -}}\nteam: a\nteam: b\n{{- end -}}\n";
@@ -589,6 +599,8 @@ fn a_chart_that_asks_the_cluster_keeps_the_autoscalers_number() {
         write("web/templates/web.yaml", &served(&format!("  replicas: {replicas}\n")));
         assert_eq!(severities(&project, "replicas-fight-autoscaler").len(), found, "{replicas}");
     }
+    write("web/templates/web.yaml", &served("  {{- if .Release.IsInstall }}\n  replicas: 2\n  {{- end }}\n"));
+    assert_eq!(severities(&project, "replicas-fight-autoscaler").len(), 0);
 }
 
 #[test]

@@ -26,7 +26,7 @@ pub(super) struct Kustomization<'s> {
 pub(super) enum Unusable {
     /// The folder has no such file.
     Missing,
-    /// It has one that was not read, because git is told to ignore it: a command writes it.
+    /// It has one that was not read: git is told to ignore it, as a command writes it, or it is no text, which is said there.
     Unread,
     /// It has several, of which this is the first.
     Several([&'static str; 2], Span),
@@ -39,8 +39,10 @@ pub(super) fn load<'s>(files: Files<'s>, folder: &str) -> Result<Kustomization<'
         _ => None,
     };
     let mut found = FILE_NAMES.into_iter().filter_map(file);
-    let is_elsewhere =
-        |name: &&str| join(folder, name).is_some_and(|path| matches!(files(&path), Found::Unread | Found::Withheld));
+    let is_elsewhere = |name: &&str| {
+        join(folder, name)
+            .is_some_and(|path| matches!(files(&path), Found::Bytes(..) | Found::Unread | Found::Withheld))
+    };
     let Some((name, input)) = found.next() else {
         return Err(if FILE_NAMES.iter().any(is_elsewhere) { Unusable::Unread } else { Unusable::Missing });
     };

@@ -147,7 +147,7 @@ impl<'s> Kustomize<'s> {
         match self.load(folder) {
             Ok(kustomization) => Some(kustomization),
             Err(Unusable::Unread) => {
-                state.open(entry.place, KEPT_OUT);
+                state.open(entry.place, "a kustomization that cannot be read in this copy");
                 None
             }
             Err(reason) => {
@@ -187,7 +187,7 @@ impl<'s> Kustomize<'s> {
                 None
             }
             _ => {
-                let problem = refused(entry.place, "this file holds bytes that are not UTF-8");
+                let problem = refused(entry.place, "the file named here holds bytes that are not UTF-8");
                 state.problems.push(help(problem, "save it as UTF-8"));
                 None
             }

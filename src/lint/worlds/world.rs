@@ -145,6 +145,17 @@ fn is_said_again(problem: &Problem, text: &str) -> bool {
     })
 }
 
+/// Whether a key is that of an object's own labels, and its kind is one that nothing selects by them.
+fn are_idle_labels(text: &str, key: Span) -> bool {
+    let Some((before, rest)) = text.split_at_checked(key.start as usize) else { return false };
+    let mut above = before.rsplit('\n').take_while(|line| !line.starts_with("---"));
+    rest.starts_with("labels:")
+        && above.next() == Some("  ")
+        && above.find_map(|line| line.strip_prefix("kind:")).is_some_and(|kind| {
+            ["CronJob", "DaemonSet", "Deployment", "Ingress", "Job", "StatefulSet"].contains(&kind.trim())
+        })
+}
+
 /// Helm takes the last of two values without a word. Where that is a single one, it is mostly the one that is meant: a
 /// definition prints the usual value, and what comes after it another.
 fn replace_by_last(problem: &mut Problem, text: &str) {
@@ -152,7 +163,7 @@ fn replace_by_last(problem: &mut Problem, text: &str) {
     let is_single = !line.trim_end().ends_with([':', '|', '>', '{', '[', ']']);
     let Some(help) = problem.help.as_deref().filter(|_| problem.kind == ProblemKind::DuplicateKey) else { return };
     let Some(help) = help.strip_suffix(LOSS) else { return };
-    if is_single && help.starts_with("keep one") {
+    if (is_single || are_idle_labels(text, problem.span)) && help.starts_with("keep one") {
         problem.kind = ProblemKind::RepeatedKey;
     }
     problem.help = Some(format!("{help}Helm silently takes the last"));

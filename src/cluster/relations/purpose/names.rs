@@ -142,6 +142,7 @@ pub(super) const OF_LESSONS: &[&str] = &[
     "quickstart",
     "quickstarts",
     "quick-start",
+    "quick_start",
     "lab",
     "labs",
     "exercise",
