@@ -85,6 +85,7 @@
 - name: Celery
   runs: [celery]
   time: {flags: [--time-limit]}
+  unless: {variables: [REMAP_SIGTERM], is: SIGQUIT}
   source: https://docs.celeryq.dev/en/stable/userguide/workers.html#stopping-the-worker
 - name: Puma
   runs: [puma, rails server, rails s]

@@ -115,7 +115,7 @@
 - name: Elasticsearch
   images: [elasticsearch]
   roles: node.roles
-  without: ["node.roles=[]", "node.master=false node.data=false"]
+  without: ["node.roles=[]", "node.master=false node.data=false", "ELASTICSEARCH_IS_DEDICATED_NODE=yes ELASTICSEARCH_NODE_ROLES="]
   servers: [elasticsearch]
   folders: [/usr/share/elasticsearch/data, /bitnami/elasticsearch]
   variables: [path.data]
@@ -175,7 +175,7 @@
   made_by: [confluentinc/cp-kafka]
   own_volume: {folder: /var/lib/kafka/data} # confluentinc/kafka-images, the Dockerfile in `kafka`
   variables: [KAFKA_LOG_DIRS, KAFKA_CFG_LOG_DIRS]
-  without: [connect-distributed, connect-distributed.sh, connect-mirror-maker.sh]
+  without: [connect-distributed, connect-distributed.sh, connect-mirror-maker.sh, kafka-mirror-maker, kafka-mirror-maker.sh]
   partner: {name: ZooKeeper, variable: ZOOKEEPER_CONNECT}
   source: https://github.com/getsentry/self-hosted/issues/1655
 

@@ -66,19 +66,21 @@ pub fn evaluate_in(handler: &Handler<'_>, around: &Surroundings<'_, '_>) -> Hook
     }
 }
 
-/// For how long a command would delay at least, were it not for a mistake in how it is written.
-pub(crate) fn meant_delay(command: &[&str], mistake: &Ineffective) -> Duration {
-    let meant = match mistake {
+/// A command without the mistake in how it is written.
+pub(crate) fn as_meant(command: &[&str], mistake: &Ineffective) -> Option<Vec<String>> {
+    Some(match mistake {
         Ineffective::SplitScript { script, rest } => in_shell(&format!("{script} {}", rest.join(" "))),
         Ineffective::ShellSyntaxWithoutShell { .. } => {
             split_words(command).unwrap_or_else(|| in_shell(&join_words(command)))
         }
         Ineffective::BackgroundedDelay { command } => in_shell(command),
-        _ => return Duration::ZERO,
-    };
-    let command: Vec<&str> = meant.iter().map(String::as_str).collect();
-    let delay = evaluate(&Handler::Exec { command: &command }, &|_| Variable::Opaque).delay.lower;
-    if delay == Duration::MAX { Duration::ZERO } else { delay }
+        Ineffective::UnexpandedVariable { reference, in_shell: has_shell } => {
+            let variable = format!("${{{}}}", reference.trim_matches(|c| "$(){}".contains(c)));
+            let words: Vec<String> = command.iter().map(|word| word.replace(reference, &variable)).collect();
+            if *has_shell { words } else { in_shell(&words.join(" ")) }
+        }
+        _ => return None,
+    })
 }
 
 fn exec(command: &[&str], mut machine: Machine) -> Effect {
@@ -196,6 +198,11 @@ pub struct Hook {
 }
 
 impl Hook {
+    /// For how long it delays at least; 0 for one that never ends, which no grace period has room for.
+    pub(crate) fn finite_delay(&self) -> Duration {
+        if self.delay.lower == Duration::MAX { Duration::ZERO } else { self.delay.lower }
+    }
+
     /// Whether the server is told to stop within a second for certain, which is no delay to anybody.
     pub fn is_no_delay(&self) -> bool {
         self.delay.upper.is_some_and(|upper| upper < Duration::from_secs(1))

@@ -5,6 +5,7 @@ mod costly;
 mod delays;
 pub(super) mod evictions;
 mod exec;
+mod mended;
 pub(super) mod readiness;
 pub(super) mod selector;
 mod stalls;
@@ -16,7 +17,6 @@ use std::time::Duration;
 
 use crate::cluster::platform::alone::is_manager;
 use crate::cluster::{Cluster, ContainerRef, Feature, Of, StrategyKind, WorkloadRef, whole_seconds};
-use crate::hook::meant_delay;
 use crate::model::{
     Action, Amount, Autoscaler, AutoscalerKind, Expression, Field, Operator, Problem, ProblemKind, Selector, Spanned,
     Storage, WorkloadKind,
@@ -156,27 +156,6 @@ impl Cluster<'_> {
         let Some(Action::Exec { command }) = container.pre_stop() else { return None };
         (self.ineffective(container).is_none() || !self.hook_may_cost_data(container))
             .then(|| repair.splice(command.span, words, by))
-    }
-
-    /// A step by which a hook comes to run as it was meant, with the grace period that it needs then: in words, and as a change.
-    pub fn with_time_for_hook(
-        &self,
-        container: ContainerRef<'_>,
-        step: String,
-        repair: Option<Repair>,
-    ) -> (String, Option<Repair>) {
-        let meant = self.ineffective(container).map(|why| whole_seconds(meant_delay(&self.hook_words(container), why)));
-        let Some(delay) = meant.filter(|delay| *delay > 0) else { return (step, repair) };
-        let Some(enough) = self.short_grace(container, delay) else { return (step, repair) };
-        let (raise, workload) = (format!("set `{GRACE}: {enough}`"), container.workload);
-        if let Some(left) =
-            self.grace_of(workload).map(|grace| grace.seconds.saturating_sub(delay)).filter(|left| *left > 0)
-        {
-            return (format!("{step}; if the program needs more than the {left} s that this leaves, {raise}"), repair);
-        }
-        let help = format!("{step}, and {raise}");
-        let repair = repair.filter(|_| !self.minds_a_slow_stop(workload));
-        (help, repair.and_then(|repair| self.with_enough_grace(repair, container, delay)))
     }
 
     /// Whether a hook does more than to sleep in a pod with data: it may leave its cluster, or tidy up. No fix lets such a one run

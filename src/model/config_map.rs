@@ -51,6 +51,10 @@ const WORDS: &[&str] = &[
     "DRAIN",
     "GRACE",
     "SLEEP",
+    "drain",
+    "preStop",
+    "prestop",
+    "PRESTOP",
     ".sh",
     // For the members of a group that votes.
     "quorum.voters",

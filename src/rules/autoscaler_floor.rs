@@ -7,7 +7,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         let Some(workload) = cluster.workload_of_autoscaler(autoscaler) else { continue };
         let (Some(exposure), Some(minimum)) = (cluster.exposure_of(workload), autoscaler.minimum()) else { continue };
         if minimum > 1
-            || !cluster.is_accepted(autoscaler)
+            || !cluster.decides(autoscaler)
             || cluster.buffers_requests(autoscaler)
             || cluster.has_running_peer(workload)
         {

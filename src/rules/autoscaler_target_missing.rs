@@ -84,6 +84,13 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
                 .map(|help| format!("{help}; raise its minimum to {enough} with that, or the budget may block drains"));
             finding.repair = None;
         }
+        let mut others = meant.into_iter().flat_map(|meant| cluster.autoscalers_of(meant));
+        if let Some(rival) = others.find(|it| it.id != autoscaler.id && cluster.decides(*it)) {
+            finding.help = finding
+                .help
+                .map(|help| format!("delete it, as {} does that work; or delete that, and {help}", rival.title()));
+            finding.repair = None;
+        }
         if is_of_release {
             let help = "give `helm template` the name of the release, or let the chart print both names alike";
             finding = finding.help(help).severity(Severity::Info);

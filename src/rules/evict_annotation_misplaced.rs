@@ -16,9 +16,12 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
                     );
                     let finding = Finding::at(annotation.place(), message).label("not on the pods");
                     let help = format!("move it to `{}.metadata.annotations`", template_path(workload));
-                    match Veto::of(annotation).filter(|_| workload.is_replicated()) {
+                    match Veto::of(annotation).filter(|_| workload.is_replicated() || workload.is_per_node()) {
                         Some(Veto { by, .. }) => {
                             finding.help(format!("{help}, if {by} is never to give up their nodes"))
+                        }
+                        None if workload.is_replicated() && cluster.has_files_on_node(workload) => {
+                            finding.help(format!("{help}, if its files may be deleted with their node"))
                         }
                         None => finding.help(help).repair(moved(cluster, workload, metadata, &annotation.key)),
                     }

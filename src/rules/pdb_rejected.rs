@@ -90,7 +90,7 @@ fn served(cluster: &Cluster, budget: Of<'_, Budget>) -> Option<Repair> {
     }
 }
 
-/// Of two amounts, one that lets a pod go.
+/// Of two amounts, the stricter one that lets a pod go.
 fn keep_one(
     cluster: &Cluster,
     budget: Of<'_, Budget>,
@@ -102,7 +102,9 @@ fn keep_one(
     let removal = |field| format!("remove `{field}`; a patch does it with `{field}: null`");
     // Charts write an empty text for the one that is not meant.
     let is_amount = |amount: &Spanned<Amount>| !matches!(amount.value, Amount::Text(_));
-    if is_amount(max) && !cluster.would_block(budget, Limit::MaxUnavailable(max)) {
+    let allowed = [Limit::MinAvailable(min), Limit::MaxUnavailable(max)].map(|it| cluster.would_allow(budget, it));
+    let breaks_minimum = matches!(allowed, [Some(by_min @ 1..), Some(by_max)] if by_min < by_max);
+    if is_amount(max) && !breaks_minimum && !cluster.would_block(budget, Limit::MaxUnavailable(max)) {
         (format!("keep `maxUnavailable: {}`, and {}", max.value, removal("minAvailable")), without("minAvailable"))
     } else if is_amount(min) && !cluster.would_block(budget, Limit::MinAvailable(min)) {
         (format!("keep `minAvailable: {}`, and {}", min.value, removal("maxUnavailable")), without("maxUnavailable"))

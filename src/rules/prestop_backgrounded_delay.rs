@@ -14,7 +14,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
             ),
         )
         .label(format!("nothing waits for `{command}`"))
-        .help(cluster.with_time_for_hook(container, format!("remove the `&` behind `{command}`"), None).0)
+        .help(cluster.mend_hook(container, format!("remove the `&` behind `{command}`"), None).0)
         .about(container.subject());
         // Source: containerd `internal/cri/server/container_execsync.go`, `drainExecSyncIO`.
         if cluster.hook_words(container).iter().any(|word| word.contains("2>") || word.contains("&>")) {

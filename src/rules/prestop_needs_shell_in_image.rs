@@ -6,7 +6,7 @@ use crate::repair::Repair;
 const SH: &str = "write `sh` instead of `bash`";
 
 /// What other shells read in another way, or not at all.
-const OF_BASH: &[&str] = &["..", " ((", "=(", "<<<", "/dev/tcp/", "$SECONDS"];
+const OF_BASH: &[&str] = &["..", " ((", "=(", "<<<", "/dev/tcp/", "$SECONDS", "declare ", "shopt "];
 
 pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
     for container in cluster.containers_with_hooks() {
@@ -45,7 +45,8 @@ why            )
             out.push(finding);
         } else if cluster.runs_bash_on_alpine(container) {
             let words = cluster.hook_words(container);
-            let needs_bash = words.iter().any(|word| OF_BASH.iter().any(|mark| word.contains(mark)));
+            let reads_file = !words.iter().any(|word| word.starts_with('-') && word.ends_with('c'));
+            let needs_bash = reads_file || words.iter().any(|word| OF_BASH.iter().any(|mark| word.contains(mark)));
             out.push(
                 Finding::at(place, format!("Alpine images have no bash, unless container `{name}` has one of its own"))
                     .label("probably fails at once")

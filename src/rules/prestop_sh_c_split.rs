@@ -9,7 +9,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         let place = container.hook_place().unwrap_or_else(|| container.title());
         let words: Vec<&str> = std::iter::once(script).chain(rest).map(String::as_str).collect();
         let step = format!("write the script as one word: `{:?}`", hook::join_words(&words));
-        let (help, repair) = cluster.with_time_for_hook(container, step, joined(cluster, container));
+        let (help, repair) = cluster.mend_hook(container, step, joined(cluster, container));
         let mut finding = Finding::at(
             place,
             format!(

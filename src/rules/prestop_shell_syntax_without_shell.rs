@@ -12,7 +12,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         } else {
             ("no shell reads", format!("`{word}` means nothing without a shell"))
         };
-        let (help, repair) = cluster.with_time_for_hook(container, advice(&words), repair(cluster, container, &words));
+        let (help, repair) = cluster.mend_hook(container, advice(&words), repair(cluster, container, &words));
         let mut finding = Finding::at(
             container.hook_place().unwrap_or_else(|| container.title()),
             format!(

@@ -21,6 +21,9 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
                 "write the number itself, or let a shell read the command: `[\"sh\", \"-c\", \"...\"]`".to_owned(),
             )
         };
+        let repair =
+            (*in_shell && !cluster.is_for_flux()).then(|| expanded(cluster, container, reference, name)).flatten();
+        let (help, repair) = cluster.mend_hook(container, help, repair);
         let harm = match hook.ineffective {
             Some(_) => "fails at once, without a delay",
             None => "does not do all that it should",
@@ -31,7 +34,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         )
         .label(harm)
         .help(help)
-        .repair((*in_shell && !cluster.is_for_flux()).then(|| expanded(cluster, container, reference, name)).flatten())
+        .repair(repair)
         .about(container.subject());
         finding.timeline = cluster.timeline(container);
         let still_waits = !hook.delay.lower.is_zero() && cluster.hook_only_sleeps(container);

@@ -79,7 +79,7 @@ fn help(container: ContainerRef<'_>, name: &str) -> String {
         return format!("write `port: {meant}`, or the port's number");
     }
     if container.ports.iter().any(|port| port.name.known().is_some()) {
-        "write the name or the number of one of the container's ports".to_owned()
+        "write the number of the port on which the container answers it, or that port's name".to_owned()
     } else if port_name_mistake(name).is_some() {
         "write the port's number".to_owned()
     } else {
@@ -94,6 +94,11 @@ fn meant<'c>(container: ContainerRef<'c>, name: &str) -> Option<&'c str> {
     // `MANAGEMENT_SERVER_PORT`
     let is_for_it =
         |variable: &str| variable.ends_with("PORT") && variable.split('_').any(|it| it.eq_ignore_ascii_case(name));
-    let has_one = container.ports.len() == 1 && !container.env.iter().any(|it| is_for_it(&it.name));
+    // `--health-probe-bind-address=:8081`
+    let has_flag = container
+        .words()
+        .flatten()
+        .any(|word| word.starts_with("--health") && (word.contains("addr") || word.contains("port")));
+    let has_one = container.ports.len() == 1 && !has_flag && !container.env.iter().any(|it| is_for_it(&it.name));
     alike.or_else(|| names().next().filter(|only| has_one && may_stand_for(name, only)))
 }

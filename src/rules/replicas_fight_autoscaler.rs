@@ -1,16 +1,12 @@
-use crate::cluster::{Cluster, Of, ServerSideApplier};
+use crate::cluster::{Cluster, ServerSideApplier};
 use crate::finding::{Finding, Severity};
-use crate::model::Autoscaler;
 
 pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
     for workload in cluster.workloads() {
         let Some(replicas) = cluster.replicas_applied(workload).filter(|replicas| replicas.value != 0) else {
             continue;
         };
-        let decides = |autoscaler: &Of<'_, Autoscaler>| {
-            cluster.is_accepted(*autoscaler) && cluster.missed_target(*autoscaler).is_none()
-        };
-        let Some(autoscaler) = cluster.autoscalers_of(workload).find(decides) else { continue };
+        let Some(autoscaler) = cluster.autoscalers_of(workload).find(|it| cluster.decides(*it)) else { continue };
         let bounds = (autoscaler.minimum(), autoscaler.max.known().copied());
         if bounds == (Some(replicas.value), Some(replicas.value)) {
             continue;

@@ -91,6 +91,10 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
 /// How the program gets the signal, and the script still does all that it did.
 fn advice(process: &Process<'_>, blocked: Blocked) -> String {
     const TO_ALL: &str = "let a `trap` pass SIGTERM on to what runs in the background, and `wait` for its end";
+    if process.is_behind_su() && process.is_last() {
+        return "`su` and `runuser` leave a program 2 s after SIGTERM, so start it by `exec gosu` or `exec setpriv`"
+            .to_owned();
+    }
     let (entry, command) = (process.entry, process.short_call());
     let pass_on = || {
         // bash leaves all of `cd /app && serve &` to a second shell, which passes nothing on.

@@ -9,8 +9,8 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         if replicas.lowest != Some(1) || !is_ours || cluster.has_running_peer(workload) {
             continue;
         }
-        // The autoscaler that just misses it is the one to mend.
-        if cluster.has_stray_autoscaler(workload) {
+        // The autoscaler or the field that just misses it is the one to mend.
+        if cluster.has_stray_autoscaler(workload) || cluster.has_misspelled_replicas(workload) {
             continue;
         }
         let (place, said) = match replicas.floor {

@@ -1,4 +1,4 @@
-use crate::cluster::{Cluster, WorkloadRef};
+use crate::cluster::{Cluster, StrategyKind, WorkloadRef};
 use crate::finding::{Finding, Severity};
 use crate::model::{Amount, DROPPED, Misplaced, Spanned, WorkloadKind};
 use crate::repair::Repair;
@@ -28,6 +28,8 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
                 .label("has no effect")
                 .help(if setting.taken {
                     format!("remove `{name}`; `{}` is set as well", setting.belongs)
+                } else if name == "rollingUpdate" && cluster.strategy_of(workload) == StrategyKind::Recreate {
+                    "remove it: `type: Recreate` allows no `rollingUpdate`".to_owned()
                 } else if setting.refused.is_empty() && is_needed(cluster, workload, setting) {
                     format!("move it to `{}`: its old pod may have to stop before a new one starts", setting.belongs)
                 } else if setting.refused.is_empty() && may_harm(cluster, workload, setting) {
@@ -66,10 +68,10 @@ fn repair(cluster: &Cluster, workload: WorkloadRef<'_>, setting: &Misplaced) -> 
     (!may_harm(cluster, workload, setting)).then(|| repair.relocate(spec, &from, spec, &to))
 }
 
-/// Whether it asks for `Recreate`, and something speaks against a second pod beside the only one.
+/// Whether it asks for `Recreate` or for no surge, and something speaks against a second pod beside the only one.
 fn is_needed(cluster: &Cluster, workload: WorkloadRef<'_>, setting: &Misplaced) -> bool {
     setting.is_drastic
-        && setting.amounts.is_none()
+        && matches!(setting.amounts, None | Some([Some(Amount::Count(0) | Amount::Percent(0)), _]))
         && workload.kind == WorkloadKind::Deployment
         && cluster.replicas_of(workload).lowest == Some(1)
         && cluster.has_reason_for_turns(workload)

@@ -68,6 +68,11 @@ impl Cluster<'_> {
         limit.blocks_always() || numbers().is_some_and(|numbers| numbers.expected > 0 && numbers.allowed == 0)
     }
 
+    /// How many evictions at a time it would allow then.
+    pub fn would_allow(&self, budget: Of<'_, Budget>, limit: Limit<'_>) -> Option<i64> {
+        Some(self.numbers_under(budget, limit, |workload| self.fewest_in_use(workload))?.allowed)
+    }
+
     /// Whether a budget would allow no eviction if it selected the pods of a workload and no others.
     pub fn would_block_pods_of(&self, budget: Of<'_, Budget>, workload: WorkloadRef<'_>) -> bool {
         let pods = || self.fewest_in_use(workload).filter(|pods| *pods > 0);

@@ -265,13 +265,6 @@ impl Cluster<'_> {
 
     fn evaluate(&self, container: ContainerRef<'_>) -> Option<Hook> {
         let action = container.pre_stop()?;
-        let variables = LazyCell::new(|| self.variables(container));
-        let files = LazyCell::new(|| self.mounted_files(container));
-        let variable = |name: &str| match variables.get(name) {
-            Some(value) => value.as_deref().map_or(Variable::Opaque, Variable::Literal),
-            None if container.container.env_from || self.may_be_set_by_flux(container, name) => Variable::Opaque,
-            None => Variable::Unset,
-        };
         let words: Vec<&str>;
         let handler = match action {
             Action::Sleep { seconds } => Handler::Sleep { seconds: seconds.or(DEFAULT_SLEEP)? },
@@ -283,6 +276,29 @@ impl Cluster<'_> {
             }
             Action::Grpc { .. } => return None,
         };
+        self.evaluate_in(container, &handler)
+    }
+
+    /// A container's preStop command without a mistake in how it is written, and what that would do.
+    pub(in crate::cluster) fn meant_hook(
+        &self,
+        container: ContainerRef<'_>,
+        mistake: &Ineffective,
+    ) -> Option<(Vec<String>, Hook)> {
+        let meant = hook::as_meant(&self.hook_words(container), mistake)?;
+        let words: Vec<&str> = meant.iter().map(String::as_str).collect();
+        let hook = self.evaluate_in(container, &Handler::Exec { command: &words })?;
+        Some((meant, hook))
+    }
+
+    fn evaluate_in(&self, container: ContainerRef<'_>, handler: &Handler<'_>) -> Option<Hook> {
+        let variables = LazyCell::new(|| self.variables(container));
+        let files = LazyCell::new(|| self.mounted_files(container));
+        let variable = |name: &str| match variables.get(name) {
+            Some(value) => value.as_deref().map_or(Variable::Opaque, Variable::Literal),
+            None if container.container.env_from || self.may_be_set_by_flux(container, name) => Variable::Opaque,
+            None => Variable::Unset,
+        };
         // In a pod that shares its processes, the server may be another container's, which is told at the same time.
         let shares = self.template_of(container.workload)?.spec.share_process_namespace.or(false) != Some(false);
         let around = Surroundings {
@@ -292,7 +308,7 @@ impl Cluster<'_> {
             server: &|process| !shares && is_server(container.container, process),
             file: &|path| if path.contains('/') { file_at(&files, path) } else { None },
         };
-        Some(hook::evaluate_in(&handler, &around))
+        Some(hook::evaluate_in(handler, &around))
     }
 }
 

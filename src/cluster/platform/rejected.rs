@@ -216,9 +216,10 @@ pub enum ZeroRejection {
 }
 
 impl Cluster<'_> {
-    /// Whether an autoscaler reaches the cluster, and so has a say in the number of pods.
-    pub fn is_accepted(&self, autoscaler: Of<'_, Autoscaler>) -> bool {
+    /// Whether an autoscaler reaches the cluster and its workload, and so has a say in the number of pods.
+    pub fn decides(&self, autoscaler: Of<'_, Autoscaler>) -> bool {
         self.is_served(autoscaler.object)
+            && self.missed_target(autoscaler).is_none()
             && autoscaler.old_target.is_none()
             && autoscaler.rejection().is_none()
             && self.zero_rejection(autoscaler) != Some(ZeroRejection::NoMetric)

@@ -6,7 +6,7 @@ use serde::Deserialize;
 
 use super::data::{self, matches};
 use crate::cluster::{Cluster, ContainerRef, Image};
-use crate::hook::{Hook, Ineffective, meant_delay};
+use crate::hook::{Hook, Ineffective};
 use crate::model::{Action, Container, Field, PodTemplate, Probe};
 
 /// A row of `data/shellless.yaml`.
@@ -118,8 +118,9 @@ impl Cluster<'_> {
         let Some(program) = words.first().and_then(Field::known) else { return hook };
         let Some(name) = usual_program(program).filter(|_| !runs_one_itself(container.container)) else { return hook };
         let (is_bare, program) = (name == program, program.clone());
-        let meant =
-            hook.ineffective.as_ref().map_or(hook.delay.lower, |why| meant_delay(&self.hook_words(container), why));
+        let meant = hook.ineffective.as_ref().map_or(hook.delay.lower, |why| {
+            self.meant_hook(container, why).map(|(_, meant)| meant.finite_delay()).unwrap_or_default()
+        });
         if runs_on_windows(template, container.container) {
             // `curl.exe` and `timeout.exe` are part of Windows.
             let exists = matches!(name, "curl" | "timeout") && is_bare;

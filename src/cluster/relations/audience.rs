@@ -144,7 +144,7 @@ const PEERS: &[&str] = &[
 ];
 
 /// More of these, by which a port for clients may be called as well.
-const PERHAPS_PEERS: &[&str] = &["discovery", "replication", "membership", "transport"];
+const PERHAPS_PEERS: &[&str] = &["discovery", "hazelcast", "replication", "membership", "transport"];
 
 /// Words that say of a Service what `clusterIP: None` says as well, for whomever that is.
 const HEADLESS: &[&str] = &["headless", "hl", "hs"];

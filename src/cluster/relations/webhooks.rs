@@ -6,6 +6,7 @@ use super::select::{Match, matches};
 use crate::cluster::{Cluster, Distance, Of, WorkloadRef, a_namespace, service};
 use crate::model::{
     Body, Field, Label, Labels, Object, PortRef, Selector, Service, ServicePort, Spanned, Webhook, WebhookRule,
+    WorkloadKind,
 };
 
 /// A label that each Namespace has. Source: kubernetes `pkg/apis/core/v1/defaults.go`, `SetDefaults_Namespace`.
@@ -90,7 +91,10 @@ impl Cluster<'_> {
                 let has_node = self.template_of(workload).is_some_and(|it| !it.spec.node_name.is_absent());
                 let is_blocked = !(at_binding && has_node) && self.must_pass(webhook, workload, namespace);
                 is_blocked.then(|| {
-                    let is_other = |it: &WorkloadRef<'_>| it.id != workload.id && it.is_replicated();
+                    let is_other = |it: &WorkloadRef<'_>| {
+                        it.id != workload.id
+                            && (it.is_replicated() || it.is_per_node() || it.kind == WorkloadKind::CronJob)
+                    };
                     let others = self.neighbours_of(workload.object).filter(is_other);
                     let others: Vec<_> = others.filter_map(|other| self.template_of(other)).collect();
                     let is_own =

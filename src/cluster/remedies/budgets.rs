@@ -48,8 +48,13 @@ impl Cluster<'_> {
             return (format!("{help} as Flagger labels those that serve, with `{PRIMARY}` behind the name"), None);
         }
         let mut selected = workload.body.selector.iter().flat_map(|it| self.neighbours_selected(workload.object, it));
+        // A canary with a narrower selector is advised to get one.
+        let terms = |it: WorkloadRef<'_>| it.body.selector.iter().flat_map(|selector| selector.wanted()).count();
+        let gets_one =
+            |other: WorkloadRef<'_>| terms(other) > terms(workload) && self.replicas_of(other).lowest > Some(1);
         let has_own = |other: WorkloadRef<'_>| {
-            other.object.name() != workload.object.name() && self.budgets_of(other).next().is_some()
+            other.object.name() != workload.object.name()
+                && (self.budgets_of(other).next().is_some() || gets_one(other))
         };
         if let Some((other, ..)) = selected.find(|(other, ..)| other.is_job() || has_own(*other)) {
             let harm =

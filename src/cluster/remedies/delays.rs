@@ -123,9 +123,13 @@ impl Cluster<'_> {
             grace.written.is_some_and(|written| written > DEFAULT_GRACE_PERIOD || !self.is_live(container.workload.id));
         let is_chosen = (is_written || names_stop_time(container) || self.keeps_data(container.workload))
             && (DEFAULT_GRACE_PERIOD..GENEROUS).contains(&grace.seconds)
-            && self.stop_time(container).is_none()
-            && !self.containers(container.workload).any(|it| self.has_hook(it) || self.serves_for(it).is_some());
-        let least = if is_chosen { grace.seconds.saturating_add(delay) } else { least };
+            && self.stop_time(container).is_none();
+        let is_first =
+            !self.containers(container.workload).any(|it| self.has_hook(it) || self.serves_for(it).is_some());
+        // One that is told a time also keeps it behind a longer delay.
+        let is_kept = is_first || names_stop_time(container) && self.ineffective(container).is_none();
+        let added = delay.saturating_sub(self.serves_for(container).map_or(0, whole_seconds));
+        let least = if is_chosen && is_kept { grace.seconds.saturating_add(added) } else { least };
         let waiting = self.gone_before(container, Duration::from_secs(delay.unsigned_abs())).chain([container]);
         let enough = waiting.map(|it| self.grace_after(it, delay)).fold(least, i64::max);
         // More than a spot node grants is of no use.

@@ -1,6 +1,7 @@
 //! How a program takes the place of the shell that starts it.
 
 use crate::cluster::{Cluster, Process};
+use crate::hook::without_version;
 use crate::repair::Repair;
 
 /// Behind `exec` these would stay process 1 as well.
@@ -8,6 +9,10 @@ const SHELLS: &[&str] = &["ash", "bash", "dash", "sh", "zsh"];
 
 /// What only a shell can run. Behind `exec` it is looked for as a file, and the container ends.
 const BUILTINS: &[&str] = &["builtin", "command", "eval", "read", "time"];
+
+/// Names that are known to be those of programs.
+const PROGRAMS: &[&str] =
+    &["bundle", "celery", "dotnet", "gunicorn", "java", "nginx", "node", "php-fpm", "python", "uvicorn"];
 
 impl Cluster<'_> {
     /// Whether others of its pod may need a program for as long as they stop. Its shell keeps it there until then.
@@ -37,7 +42,12 @@ impl Process<'_> {
     pub fn hand_over(&self) -> Option<Repair> {
         let program = self.entry.command.first().filter(|_| self.entry.shell.is_some() && self.starter.is_none())?;
         let is_shell = SHELLS.contains(&program.rsplit('/').next().unwrap_or(program));
-        if is_shell || self.is_client() || BUILTINS.contains(&program.as_str()) {
+        if is_shell
+            || self.is_client()
+            || self.is_behind_su()
+            || self.may_be_function()
+            || BUILTINS.contains(&program.as_str())
+        {
             return None;
         }
         // The shell's name and `-c` may be in `command`, and the script in `args`.
@@ -48,16 +58,26 @@ impl Process<'_> {
         words.find(|(.., word)| word.is_some_and(is_flag))?;
         let (list, index, script) = words.find(|(.., word)| word.is_none_or(|word| !word.starts_with('-')))?;
         let script = with_exec(script?, program)?;
-        let repair = Repair::safe("let the program take the place of the shell").risky_if(self.may_be_function());
+        let repair = Repair::safe("let the program take the place of the shell")
+            .risky_if(self.reads_a_file() && !program.contains('/'));
         Some(repair.splice(list.span, index..index + 1, vec![script.into()]))
+    }
+
+    /// Whether it is `su` or `runuser`, which kill what they have started 2 s after SIGTERM.
+    /// Source: util-linux `login-utils/su-common.c`, `create_watching_parent`.
+    pub fn is_behind_su(&self) -> bool {
+        matches!(self.entry.command.first().and_then(|it| it.rsplit('/').next()), Some("runuser" | "su"))
     }
 
     /// Whether a file that its script reads may have made it a function, which cannot take the shell's place.
     pub fn may_be_function(&self) -> bool {
-        let reads =
-            |command: &str| command.split_whitespace().next().is_some_and(|first| [".", "source"].contains(&first));
-        self.entry.command.first().is_some_and(|program| !program.contains('/'))
-            && self.scripts().flat_map(|script| script.split([';', '&', '\n'])).any(reads)
+        let is_file = |program: &String| program.contains('/') || PROGRAMS.contains(&without_version(program));
+        self.entry.command.first().is_some_and(|program| !is_file(program)) && self.reads_a_file()
+    }
+
+    fn reads_a_file(&self) -> bool {
+        let mut commands = self.scripts().flat_map(|script| script.split([';', '&', '\n']));
+        commands.any(|command| matches!(command.split_whitespace().next(), Some("." | "source")))
     }
 
     /// Whether a comment in its script speaks of `exec`: its author has thought of that, and goes without.

@@ -130,7 +130,10 @@ impl Cluster<'_> {
     /// The workload whose pods a change replaces.
     pub(super) fn updated_by(&self, change: &Change) -> Option<WorkloadRef<'_>> {
         let place = if let Change::Move { to, .. } = change { to.base } else { change.base() };
-        self.workload_at(place).filter(|it| it.template.as_ref().is_some_and(|pod| pod.block.span.contains(place)))
+        // That lets go of an update that was held.
+        let resumes = matches!(change, Change::Remove { at } if at.path == ["paused"]);
+        self.workload_at(place)
+            .filter(|it| resumes || it.template.as_ref().is_some_and(|pod| pod.block.span.contains(place)))
     }
 
     /// Whether a change switches a workload on whose pods may take the room that a quota has for others.

@@ -42,6 +42,9 @@ impl Cluster<'_> {
                 Some("if it runs without the field, save its data first: they are in an `emptyDir`")
             }
             Some("volumeMounts") if has_storage() => Some(SAVING),
+            Some("subPath" | "subPathExpr") if has_storage() => {
+                Some("if it runs without the field, move its data first: they are at the top of the volume")
+            }
             Some("replicas") => {
                 let harms = self.may_run_twice(workload).obstacle().is_some_and(|it| it.harms());
                 harms.then_some("it has one pod so far, and a second one may do harm")
@@ -54,9 +57,17 @@ impl Cluster<'_> {
 
     /// Whether a budget has its amount in a field that does not count.
     pub fn has_misspelled_amount(&self, budget: Of<'_, Budget>) -> bool {
-        let own = self.misspelled_fields().filter(|problem| budget.object.span.contains(problem.span));
+        self.meant_fields(budget.object).any(|it| matches!(it, "maxUnavailable" | "minAvailable"))
+    }
+
+    /// Whether a workload has its number of pods in one.
+    pub fn has_misspelled_replicas(&self, workload: WorkloadRef<'_>) -> bool {
+        workload.replicas.is_absent() && self.meant_fields(workload.object).any(|it| it == "replicas")
+    }
+
+    fn meant_fields(&self, object: &Object) -> impl Iterator<Item = &str> {
+        let own = self.misspelled_fields().filter(|problem| object.span.contains(problem.span));
         own.filter_map(|problem| woken_field(problem.repair.as_ref()?))
-            .any(|it| matches!(it, "maxUnavailable" | "minAvailable"))
     }
 
     /// What to mind where an object that is refused today would block drains, take pods away, or add one where one may run.
