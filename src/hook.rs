@@ -69,7 +69,11 @@ pub fn evaluate_in(handler: &Handler<'_>, around: &Surroundings<'_, '_>) -> Hook
 /// A command without the mistake in how it is written.
 pub(crate) fn as_meant(command: &[&str], mistake: &Ineffective) -> Option<Vec<String>> {
     Some(match mistake {
-        Ineffective::SplitScript { script, rest } => in_shell(&format!("{script} {}", rest.join(" "))),
+        Ineffective::SplitScript { script, rest } => {
+            let shell =
+                command.iter().take(command.len().saturating_sub(rest.len() + 1)).map(|word| (*word).to_owned());
+            shell.chain([format!("{script} {}", rest.join(" "))]).collect()
+        }
         Ineffective::ShellSyntaxWithoutShell { .. } => {
             split_words(command).unwrap_or_else(|| in_shell(&join_words(command)))
         }

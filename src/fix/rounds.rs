@@ -114,13 +114,14 @@ impl<L: FnMut(&Texts) -> Report> Careful<L> {
     fn step(&mut self, report: &Report, texts: &Texts) -> Option<(Round, Report)> {
         // How many of the fixes in their order are known to bring no error.
         let mut harmless = 0;
+        let least = self.least;
         loop {
             let mut chosen = self.chosen(report);
             // What could not be read, or is refused as a whole, may have errors that are only seen then.
             let turn = chosen.iter().map(|diagnostic| Turn::of(diagnostic.rule)).min()?;
             chosen.retain(|diagnostic| Turn::of(diagnostic.rule) == turn);
             let harms = |round: &Round, next: &Report| {
-                let after = next.diagnostics.iter().filter(|it| turn.answers_for(it));
+                let after = next.diagnostics.iter().filter(|it| turn.answers_for(it, least));
                 brings_error(&report.diagnostics, after, &round.fixed)
             };
             let (round, next) = self.attempt(report, texts, &chosen)?;
@@ -177,6 +178,10 @@ fn name(diagnostic: &Diagnostic) -> Option<Name> {
     Some((diagnostic.rule.id, fix.title.clone(), fix.edits.first()?.span.source))
 }
 
+/// Rules about what an object does to others, or to data, as soon as it is accepted.
+const WORSE_THAN_REFUSAL: &[&str] =
+    &["competing-autoscalers", "pdb-blocks-eviction", "pdb-overlap", "shared-data-folder"];
+
 /// In which order fixes are made.
 #[derive(Copy, Clone, PartialEq, Eq, PartialOrd, Ord)]
 enum Turn {
@@ -196,11 +201,15 @@ impl Turn {
         }
     }
 
-    /// Whether an error that comes up speaks against such a fix. That of a spelling may go in the next round.
-    fn answers_for(self, error: &Diagnostic) -> bool {
-        let goes = || error.finding.fix.as_ref().is_some_and(|fix| fix.applicability == Applicability::Safe);
+    /// Whether an error that comes up speaks against such a fix. That of a form or a spelling may go in the next round.
+    fn answers_for(self, error: &Diagnostic, least: Applicability) -> bool {
+        let goes = |least| error.finding.fix.as_ref().is_some_and(|fix| fix.applicability >= least);
         let is_news = error.rule.group != Group::Input || error.rule.id == "kustomization-refused";
-        self == Self::Rest || self == Self::Spelling && is_news && !goes()
+        match self {
+            Self::Form => WORSE_THAN_REFUSAL.contains(&error.rule.id) && !goes(least),
+            Self::Spelling => is_news && !goes(Applicability::Safe),
+            Self::Rest => true,
+        }
     }
 }
 

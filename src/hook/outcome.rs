@@ -28,7 +28,10 @@ fn passes(pipeline: &Pipeline, is_strict: bool) -> bool {
     match pipeline.commands.as_slice() {
         _ if pipeline.negated => false,
         [Command::Simple(simple)] => {
-            !simple.redirected && (is_exit_0(simple) || word(simple, 0).is_some_and(always_succeeds))
+            // `date -d "$(check)"` fails with what it is given.
+            let is_plain =
+                word(simple, 0) == Some("echo") || (0..simple.words.len()).all(|at| word(simple, at).is_some());
+            !simple.redirected && is_plain && (is_exit_0(simple) || word(simple, 0).is_some_and(always_succeeds))
         }
         // Without an `else`, it succeeds where no condition holds.
         [Command::If { arms, otherwise }] => {
@@ -45,14 +48,15 @@ fn goes_on(list: &List) -> bool {
         Command::Simple(simple) => {
             let mut words = simple.words.iter().chain(simple.assignments.iter().map(|(_, value)| value));
             let is_harmless = match word(simple, 0) {
-                None => simple.words.is_empty(),
+                None => true,
+                Some("kill") => word(simple, 1) == Some("-0"),
                 Some("exit") => is_exit_0(simple),
-                Some("set") => simple.words.len() == 2 && matches!(word(simple, 1), Some("-x" | "+e")),
-                Some(name) => ![".", "eval", "exec", "kill", "return", "sleep", "source", "trap"].contains(&name),
+                Some("set") => simple.words.len() == 2 && matches!(word(simple, 1), Some("-u" | "-x" | "+e")),
+                Some(name) => ![".", "eval", "exec", "return", "sleep", "source", "trap"].contains(&name),
             };
             is_harmless && !words.any(may_end_the_shell)
         }
-        Command::Group { body, .. } => goes_on(body),
+        Command::For { body, .. } | Command::Group { body, .. } => goes_on(body),
         Command::If { arms, otherwise } => {
             arms.iter().flat_map(|(condition, body)| [condition, body]).chain(otherwise).all(goes_on)
         }
@@ -92,6 +96,8 @@ mod tests {
             "true",
             "curl localhost:${PORT} || true",
             "echo ok",
+            "kill -0 1 || true",
+            "for port in 1 2; do $HOME/check $port; done; exit 0",
             "ps aux; exit 0",
             "cat /x || exit 0",
             "set -x; check; echo $?",
@@ -121,6 +127,7 @@ mod tests {
             "{ :; } < /dev/tcp/localhost/80",
             "a=$(check); echo ${a:?}",
             "! true",
+            "date -d $(check)",
         ] {
             assert!(!ends_well(script, false), "{script}");
         }

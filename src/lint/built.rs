@@ -174,9 +174,9 @@ impl Project<'_> {
                 let files = above.into_iter().flatten().filter_map(|id| self.file(id));
                 project.cluster.expect(&files.flat_map(|file| &file.objects).collect::<Vec<_>>());
             }
-            let is_kept = alike.iter().all(|world| self.keeps_scale(world));
+            let is_looked_up = alike.iter().all(|world| self.looks_up_scale(world));
             let appliers = Applier::unless_usual(&worlds.appliers);
-            let keep = |object: &Object| is_kept || alike.iter().all(|world| keep_built(appliers, world, object));
+            let keep = |object: &Object| is_looked_up || alike.iter().all(|world| keep_built(appliers, world, object));
             project.cluster.leave_scales(keep);
             let syncs =
                 LazyCell::new(|| alike.iter().flat_map(|it| syncs_built(&worlds.appliers, it)).collect::<Vec<_>>());
@@ -295,19 +295,12 @@ impl Project<'_> {
         world.file.source.text.contains(".Release.Namespace") && texts.any(|text| text.lines().any(is_left_to_helm))
     }
 
-    /// Whether a chart asks the cluster how many replicas there are, to write that number, or only writes one when it is installed.
-    fn keeps_scale(&self, world: &World) -> bool {
+    /// Whether a chart asks the cluster how many replicas there are, to write that number.
+    fn looks_up_scale(&self, world: &World) -> bool {
         const SCALED: [&str; 3] = ["\"HorizontalPodAutoscaler\"", "\"Deployment\"", "\"StatefulSet\""];
         let asks = |line: &str| line.contains("lookup ") && SCALED.iter().any(|kind| line.contains(kind));
         let mut texts = world.rendering.templates.iter().filter_map(|id| self.file(*id)?.whole_text());
-        let is_first_time = |(line, next): (&str, &str)| {
-            (line.contains(".Release.IsInstall") || line.contains("not .Release.IsUpgrade"))
-                && next.contains("replicas:")
-        };
-        texts.any(|text| {
-            text.contains("lookup ") && text.contains("eplicas") && text.lines().any(asks)
-                || text.contains(".Release.Is") && text.lines().zip(text.lines().skip(1)).any(is_first_time)
-        })
+        texts.any(|text| text.contains("lookup ") && text.contains("eplicas") && text.lines().any(asks))
     }
 }
 

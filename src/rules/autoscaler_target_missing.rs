@@ -84,8 +84,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
                 .map(|help| format!("{help}; raise its minimum to {enough} with that, or the budget may block drains"));
             finding.repair = None;
         }
-        let mut others = meant.into_iter().flat_map(|meant| cluster.autoscalers_of(meant));
-        if let Some(rival) = others.find(|it| it.id != autoscaler.id && cluster.decides(*it)) {
+        if let Some(rival) = meant.and_then(|meant| cluster.rival_over(meant, autoscaler.object)) {
             finding.help = finding
                 .help
                 .map(|help| format!("delete it, as {} does that work; or delete that, and {help}", rival.title()));

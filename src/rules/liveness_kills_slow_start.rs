@@ -14,7 +14,8 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
             continue;
         }
         let waits = readiness.initial_delay.place().unwrap_or_else(|| readiness.block.place());
-        let failures = startup_failures(ready, liveness.seconds_between().unwrap_or(1));
+        let period = liveness.seconds_between().unwrap_or(1).max(1);
+        let failures = startup_failures(ready, period);
         out.push(
             Finding::at(
                 liveness.block.place(),
@@ -25,7 +26,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
             )
             .label(format!("gives up after {killed} s"))
             .because(waits, format!("the readiness probe waits for {ready} s"))
-            .help(format!("add a `startupProbe` with the liveness probe's check and `failureThreshold: {failures}`"))
+            .help(format!("add a `startupProbe` with the liveness probe's check, `periodSeconds: {period}` and `failureThreshold: {failures}`"))
             .about(container.subject()),
         );
     }
@@ -33,6 +34,5 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
 
 /// Twice the time that the readiness probe allows.
 fn startup_failures(ready: i64, period: i64) -> i64 {
-    let period = period.max(1);
     ready.saturating_mul(2).saturating_add(period - 1) / period
 }

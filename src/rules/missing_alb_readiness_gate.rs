@@ -13,7 +13,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
     }
     let direct: Vec<_> = cluster
         .all_workloads()
-        .filter(|workload| !cluster.has_readiness_gate(*workload))
+        .filter(|workload| !cluster.has_readiness_gate(*workload) && cluster.fixed_replicas(*workload) != Some(0))
         .filter(|workload| !(workload.is_replicated() && cluster.is_never_two(*workload)))
         .filter_map(|workload| Some((workload, cluster.direct_targets(workload).find(|target| target.aws)?)))
         .collect();

@@ -103,7 +103,8 @@ fn keep_one(
     // Charts write an empty text for the one that is not meant.
     let is_amount = |amount: &Spanned<Amount>| !matches!(amount.value, Amount::Text(_));
     let allowed = [Limit::MinAvailable(min), Limit::MaxUnavailable(max)].map(|it| cluster.would_allow(budget, it));
-    let breaks_minimum = matches!(allowed, [Some(by_min @ 1..), Some(by_max)] if by_min < by_max);
+    let breaks_minimum = matches!(allowed, [Some(by_min @ 1..), Some(by_max)] if by_min < by_max)
+        && cluster.workloads_of_budget(budget).all(|it| cluster.fixed_replicas(it).is_some());
     if is_amount(max) && !breaks_minimum && !cluster.would_block(budget, Limit::MaxUnavailable(max)) {
         (format!("keep `maxUnavailable: {}`, and {}", max.value, removal("minAvailable")), without("minAvailable"))
     } else if is_amount(min) && !cluster.would_block(budget, Limit::MinAvailable(min)) {

@@ -45,7 +45,7 @@ why            )
             out.push(finding);
         } else if cluster.runs_bash_on_alpine(container) {
             let words = cluster.hook_words(container);
-            let reads_file = !words.iter().any(|word| word.starts_with('-') && word.ends_with('c'));
+            let reads_file = !words.iter().any(|word| word.starts_with('-') && word.contains('c'));
             let needs_bash = reads_file || words.iter().any(|word| OF_BASH.iter().any(|mark| word.contains(mark)));
             out.push(
                 Finding::at(place, format!("Alpine images have no bash, unless container `{name}` has one of its own"))

@@ -19,9 +19,15 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
                 "takes a whole command line for the name of a program".to_owned(),
                 "no shell reads this",
                 match (split_words(&[program]).is_some(), cluster.lacks_sh(container)) {
+                    (_, false) if program.ends_with("sh -c") => {
+                        "write the shell and `-c` as two items, and its script as one"
+                    }
                     (true, false) => "write each word as an item of `command`",
                     (true, true) => {
                         "write each word as an item of `command`, if the image has that program: it has hardly any"
+                    }
+                    (false, false) if program.contains("$(") => {
+                        "put `sh` and `-c` in front of the line, and write each variable as `$NAME`"
                     }
                     (false, false) => "put `sh` and `-c` in front of the line",
                     (false, true) => BY_KUBELET,

@@ -12,7 +12,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         };
         // It may start another one, but until then two are too few.
         let varies = autoscaler.is_some_and(|autoscaler| members != 2 || autoscaler.minimum() != Some(2));
-        if members < 2 || members % 2 != 0 || varies {
+        if members < 2 || members % 2 != 0 || varies || quorum.has_observers {
             continue;
         }
         let (place, field) =

@@ -10,6 +10,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         let lifecycle = container.container.lifecycle.as_ref();
         let Some(signal) = lifecycle.and_then(|lifecycle| lifecycle.stop_signal.set()) else { continue };
         let of_image = container.image().map(Image::parse).and_then(|image| image.stop_signal());
+        let is_same = of_image.is_some_and(|same| same == signal.value);
         let os = cluster.template_of(container.workload).is_some_and(|template| !template.spec.os.is_absent());
         let why = if os {
             "the feature is off, so the field is silently dropped"
@@ -37,16 +38,17 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
             },
         )
         .label("has no effect")
-        .help(format!(
-            "remove the line, and set the signal in the image: `STOPSIGNAL {}` in its Dockerfile",
-            signal.value
-        ))
+        .help(if is_same {
+            "remove the line".to_owned()
+        } else {
+            format!("remove the line, and set the signal in the image: `STOPSIGNAL {}` in its Dockerfile", signal.value)
+        })
         .repair(
             lifecycle
                 .map(|lifecycle| Repair::risky("remove `stopSignal`").remove(lifecycle.block.span, &["stopSignal"])),
         )
         .about(container.subject());
-        out.push(match (os, of_image.is_some_and(|same| same == signal.value)) {
+        out.push(match (os, is_same) {
             (false, _) => finding.severity(Severity::Error),
             (true, true) => finding.severity(Severity::Info),
             (true, false) => finding,

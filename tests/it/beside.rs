@@ -1124,3 +1124,14 @@ fn an_object_that_is_pasted_below_a_kustomization_ends_its_build() {
     assert_eq!(first_finding("kustomization-refused", &files)["severity"], "error");
     assert!(first_finding("misspelled-field", &files).is_null());
 }
+
+#[test]
+fn a_dockerfile_tells_uwsgi_to_end() {
+    let web = deployment("          image: example/tide:3f2c1ab\n          command: [uwsgi, --http, ':8080']");
+    for (line, reloads) in [("", true), ("ENV UWSGI_DIE_ON_TERM=1", false), ("STOPSIGNAL SIGINT", false)] {
+        let recipe = format!("FROM python:3.12\nCOPY . .\n{line}\n");
+        let (_, report, _) =
+            run(&project(&[("k8s/web.yaml", &web), ("tide/Dockerfile", &recipe)]), &["--output-format=concise"]);
+        assert_eq!(report.contains("[uwsgi-sigterm-reload]"), reloads, "{line}");
+    }
+}

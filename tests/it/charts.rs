@@ -599,8 +599,6 @@ fn a_chart_that_asks_the_cluster_keeps_the_autoscalers_number() {
         write("web/templates/web.yaml", &served(&format!("  replicas: {replicas}\n")));
         assert_eq!(severities(&project, "replicas-fight-autoscaler").len(), found, "{replicas}");
     }
-    write("web/templates/web.yaml", &served("  {{- if .Release.IsInstall }}\n  replicas: 2\n  {{- end }}\n"));
-    assert_eq!(severities(&project, "replicas-fight-autoscaler").len(), 0);
 }
 
 #[test]

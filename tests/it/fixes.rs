@@ -99,6 +99,16 @@ fn what_has_a_sign_of_harm_gets_no_fix() {
 }
 
 #[test]
+fn what_is_refused_stays_so_where_it_would_do_harm() {
+    for case in cases(&text("fixtures/brings-error.yaml")) {
+        let (rule, _) = case.name.split_once(':').unwrap();
+        let (_, outcome) = fixed(&case.files, &Config::default(), Applicability::Unsafe);
+        let mut left = outcome.report.diagnostics.iter().filter(|it| it.finding.by_hand.is_some());
+        assert!(left.any(|it| it.rule.id == rule), "{}", case.name);
+    }
+}
+
+#[test]
 fn no_field_gets_its_right_name_that_brings_an_error_then() {
     for (pods, strategy, image, is_fixed) in [
         (3, "Recreate", "mysql:8", false),

@@ -49,6 +49,8 @@ pub struct Quorum {
     pub tolerates: i64,
     /// How bad an even number is.
     pub even: Even,
+    /// Whether some members have no vote.
+    pub has_observers: bool,
     /// Whether members that stop in order count no more, so that only those which are killed cost the majority.
     pub leaves: bool,
 }
@@ -141,6 +143,8 @@ impl Cluster<'_> {
         let members = replicas.declared.max(replicas.lowest).filter(|members| *members > 1)?;
         let member = self.member_of(workload).filter(|member| !member.knows_no_peers())?;
         let Member { votes, system, .. } = member;
+        // As in `server.4=zk-3:2888:3888:observer`.
+        let has_observers = self.texts_of(member.container).iter().any(|(_, text)| text.contains("888:observer"));
         let votes = if self.has_members_elsewhere(&member, members) { Match::Unknown } else { votes };
         // An arbiter votes, too.
         let images = |workload: WorkloadRef<'_>| {
@@ -161,7 +165,15 @@ impl Cluster<'_> {
         let tolerates = quorum_tolerance(members);
         Some((
             votes,
-            Quorum { system: &system.name, members, arbiter, tolerates, even: system.even, leaves: system.leaves },
+            Quorum {
+                system: &system.name,
+                members,
+                arbiter,
+                tolerates,
+                even: system.even,
+                has_observers,
+                leaves: system.leaves,
+            },
         ))
     }
 

@@ -7,8 +7,9 @@ use std::sync::LazyLock;
 use serde::Deserialize;
 
 use super::data::{ANNOUNCERS, OTHER_INGRESS_CLASSES, begins, rows};
+use crate::cluster::relations::exposure::is_port;
 use crate::cluster::{Cluster, ContainerRef, Of, WorkloadRef};
-use crate::model::{Action, Body, Label, Labels, Object, Route, Service, Spanned};
+use crate::model::{Action, Body, Label, Labels, Object, PortRef, Route, Service, ServicePort, Spanned};
 use crate::source::Span;
 
 /// A load balancer that sends requests to the addresses of pods, past kube-proxy.
@@ -88,12 +89,26 @@ impl Cluster<'_> {
     /// Source: <https://docs.aws.amazon.com/elasticloadbalancing/latest/application/target-group-health-checks.html>
     pub fn may_fail_health_check(&self, workload: WorkloadRef<'_>) -> bool {
         const PATH: &str = "alb.ingress.kubernetes.io/healthcheck-path";
+        const PORT: &str = "alb.ingress.kubernetes.io/healthcheck-port";
         self.direct_targets(workload).filter(|target| target.object.kind.value == "Ingress").any(|target| {
             let written = [target.service.object, target.object].map(|it| it.metadata.annotations.value(PATH));
             let page = written.into_iter().flatten().next().unwrap_or("/");
-            let probes = self.containers(workload).flat_map(|container| container.container.probes());
-            !probes.filter_map(|probe| probe.action.as_ref()).any(|action| {
-                matches!(&action.value, Action::HttpGet { path, .. } if path.known().is_some_and(|it| it == page))
+            let names_port = [target.service.object, target.object]
+                .iter()
+                .any(|it| it.metadata.annotations.value(PORT).is_some_and(|port| port != "traffic-port"));
+            !self.containers(workload).any(|container| {
+                let gets_traffic = |port: &PortRef| {
+                    let mut targets = target.service.ports.iter().filter_map(ServicePort::target_port);
+                    targets.any(|it| {
+                        it == *port || container.ports.iter().any(|own| is_port(own, port) && is_port(own, &it))
+                    })
+                };
+                container.probes().filter_map(|probe| probe.action.as_ref()).any(|action| {
+                    let Action::HttpGet { path, port, headers, .. } = &action.value else { return false };
+                    path.known().is_some_and(|it| it == page)
+                        && headers.iter().all(|(name, _)| name.known().is_some_and(|it| it.starts_with("Accept")))
+                        && (names_port || port.known().is_some_and(gets_traffic))
+                })
             })
         })
     }

@@ -177,7 +177,11 @@ impl Cluster<'_> {
             return None;
         }
         let is_regular = asked(annotations, "sidecar.istio.io/nativeSidecar", "false");
-        let may_be_native = self.kubernetes() >= ISTIO_NATIVE && !is_regular && !has_old_istio(template);
+        let version = istio_version(template);
+        let may_be_native = self.kubernetes() >= ISTIO_NATIVE && !is_regular && version.is_none_or(|minor| minor >= 27);
+        if may_be_native && version.is_some() && !is_gateway {
+            return None;
+        }
         let until = (may_be_native && !is_gateway).then_some("1.27");
         if let Some(label) = annotations.get(ISTIO_CONFIG) {
             let config: serde_yaml::Value = serde_yaml::from_str(label.value.known()?).ok()?;
@@ -260,11 +264,11 @@ impl ProxyDrain {
     }
 }
 
-/// Whether pods ask for an Istio before 1.27, by the image of their proxy or by a revision such as `1-24-2`.
-fn has_old_istio(template: &PodTemplate) -> bool {
+/// The minor version of the Istio that pods ask for, by the image of their proxy or by a revision such as `1-24-2`.
+fn istio_version(template: &PodTemplate) -> Option<u32> {
     let tag = template.annotations.value("sidecar.istio.io/proxyImage").and_then(|image| image.rsplit(':').next());
     let mut parts = tag.or_else(|| template.labels.value("istio.io/rev")).unwrap_or("").split(['.', '-']);
-    parts.next() == Some("1") && parts.next().and_then(|minor| minor.parse::<u32>().ok()).is_some_and(|it| it < 27)
+    parts.next().filter(|major| *major == "1").and(parts.next())?.parse().ok()
 }
 
 /// Where a workload has an annotation with one of some words that only its pods are asked for.

@@ -63,6 +63,15 @@ impl Cluster<'_> {
         Some(OwnImage { path, line, words, has_dash: has_dash(&base) })
     }
 
+    /// Whether the Dockerfile that the image of a container is built from has one of some words.
+    pub(super) fn recipe_has(&self, container: ContainerRef<'_>, words: &[&str]) -> bool {
+        let text =
+            container.container.image_or_pattern().zip(self.repository(container)).and_then(|(image, repository)| {
+                self.read(&repository, self.recipe_of(&Image::parse(image), &repository)?)
+            });
+        text.is_some_and(|text| words.iter().any(|word| text.contains(word)))
+    }
+
     /// The Dockerfile of the repository that the image of a container is certainly built from, with its path. SIGTERM stops
     /// what it starts.
     pub(super) fn own_recipe(&self, container: ContainerRef<'_>) -> Option<(String, Dockerfile)> {

@@ -384,6 +384,7 @@ impl Cluster<'_> {
             && !by_environment
             && !other_signal
             && !told
+            && !self.recipe_has(container, &["STOPSIGNAL", "UWSGI_DIE_ON_TERM", "UWSGI_INI"])
     }
 
     /// Whether a container's hook stops the program, or does something that is not understood.

@@ -82,7 +82,8 @@ impl Of<'_, Service> {
         let mut ports = self.ports.iter().map(|port| port.name.known());
         of_peers(self.object.name())
             || !self.is_headless() && self.is_called_headless()
-            || !self.ports.is_empty() && ports.all(|name| name.is_some_and(|name| of_peers(name)))
+            || !self.ports.is_empty()
+                && ports.all(|name| name.is_some_and(|name| of_peers(name) || name == "hazelcast"))
     }
 
     pub(super) fn is_called_headless(&self) -> bool {
@@ -144,7 +145,7 @@ const PEERS: &[&str] = &[
 ];
 
 /// More of these, by which a port for clients may be called as well.
-const PERHAPS_PEERS: &[&str] = &["discovery", "hazelcast", "replication", "membership", "transport"];
+const PERHAPS_PEERS: &[&str] = &["discovery", "replication", "membership", "transport"];
 
 /// Words that say of a Service what `clusterIP: None` says as well, for whomever that is.
 const HEADLESS: &[&str] = &["headless", "hl", "hs"];

@@ -59,7 +59,7 @@ impl Process<'_> {
         let (list, index, script) = words.find(|(.., word)| word.is_none_or(|word| !word.starts_with('-')))?;
         let script = with_exec(script?, program)?;
         let repair = Repair::safe("let the program take the place of the shell")
-            .risky_if(self.reads_a_file() && !program.contains('/'));
+            .risky_if(self.read_files().next().is_some() && !program.contains('/'));
         Some(repair.splice(list.span, index..index + 1, vec![script.into()]))
     }
 
@@ -72,12 +72,15 @@ impl Process<'_> {
     /// Whether a file that its script reads may have made it a function, which cannot take the shell's place.
     pub fn may_be_function(&self) -> bool {
         let is_file = |program: &String| program.contains('/') || PROGRAMS.contains(&without_version(program));
-        self.entry.command.first().is_some_and(|program| !is_file(program)) && self.reads_a_file()
+        let sets_variables = |file: &str| file.ends_with("/activate") || file.ends_with("env");
+        self.entry.command.first().is_some_and(|program| !is_file(program)) && !self.read_files().all(sets_variables)
     }
 
-    fn reads_a_file(&self) -> bool {
-        let mut commands = self.scripts().flat_map(|script| script.split([';', '&', '\n']));
-        commands.any(|command| matches!(command.split_whitespace().next(), Some("." | "source")))
+    fn read_files(&self) -> impl Iterator<Item = &str> {
+        self.scripts().flat_map(|script| script.split([';', '&', '\n'])).filter_map(|command| {
+            let mut words = command.split_whitespace();
+            words.next().filter(|first| [".", "source"].contains(first)).and(words.next())
+        })
     }
 
     /// Whether a comment in its script speaks of `exec`: its author has thought of that, and goes without.

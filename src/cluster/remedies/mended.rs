@@ -21,6 +21,7 @@ impl Cluster<'_> {
         let words: Vec<&str> = words.iter().map(String::as_str).collect();
         let delay = meant.finite_delay();
         if self.lacks_sleep(container)
+            && self.hook_only_sleeps(container)
             && !delay.is_zero()
             && let Some(advice) = self.sleep_instead(container, delay)
         {
@@ -36,7 +37,7 @@ impl Cluster<'_> {
             let step = format!("let it wait before it stops the server: `{command}`");
             return self.with_time_for_hook(container, due, step, None);
         }
-        if delay.is_zero() && meant.delay.upper.is_none() && self.hook_only_sleeps(container) {
+        if meant.delay.lower.is_zero() && meant.delay.upper.is_none() && self.hook_only_sleeps(container) {
             let help = format!("{step}, and make sure that the grace period is longer than its sleep");
             return (help, repair.map(|repair| repair.risky_if(true)));
         }

@@ -112,9 +112,10 @@ impl Cluster<'_> {
     fn accepts_early(&self, container: ContainerRef<'_>) -> Option<&'static str> {
         let has = |end| container.words().flatten().flat_map(str::split_whitespace).any(|word| word.ends_with(end));
         let annotations = &self.template_of(container.workload)?.annotations;
-        if annotations.value("linkerd.io/inject") == Some("enabled")
-            && annotations.get("config.linkerd.io/skip-inbound-ports").is_none()
-        {
+        let object = container.workload.object;
+        let above = object.namespace().and_then(|name| self.namespace_near(name, object));
+        let get = |key| annotations.value(key).or_else(|| above?.metadata.annotations.value(key));
+        if get("linkerd.io/inject") == Some("enabled") && get("config.linkerd.io/skip-inbound-ports").is_none() {
             return Some("Linkerd's proxy");
         }
         (has("gunicorn") && !has("--preload")).then_some("gunicorn's master")

@@ -2,7 +2,7 @@
 
 use crate::cluster::{Cluster, Of, WorkloadRef};
 use crate::finding::Finding;
-use crate::model::{Body, Budget, Object};
+use crate::model::{Autoscaler, Body, Budget, Object};
 use crate::repair::{Change, Repair};
 use crate::source::Span;
 
@@ -26,8 +26,10 @@ impl Cluster<'_> {
     fn cost_of_field(&self, field: Option<&str>, place: Span) -> Option<&'static str> {
         const ANEW: &str = "an object that exists without the field has to be created anew for that";
         const SAVING: &str = "if it runs as it is, save its data first: they go with the pod";
-        if field == Some("clusterIP") {
-            return Some(ANEW);
+        match field {
+            Some("clusterIP" | "storageClassName" | "volumeClaimTemplates") => return Some(ANEW),
+            Some("namespace") => return Some("what was created without the field stays where it is, with its data"),
+            _ => {}
         }
         let workload = self.workload_at(place).filter(WorkloadRef::is_long_running)?;
         if workload.selector.as_ref().is_some_and(|it| it.span.contains(place) && !it.is_empty() && !it.is_flat) {
@@ -42,15 +44,20 @@ impl Cluster<'_> {
                 Some("if it runs without the field, save its data first: they are in an `emptyDir`")
             }
             Some("volumeMounts") if has_storage() => Some(SAVING),
-            Some("subPath" | "subPathExpr") if has_storage() => {
-                Some("if it runs without the field, move its data first: they are at the top of the volume")
-            }
+            Some("subPath" | "subPathExpr") if has_storage() => Some(
+                "if it runs without the field, whatever it has written is at the top of the volume: move that first",
+            ),
             Some("replicas") => {
                 let harms = self.may_run_twice(workload).obstacle().is_some_and(|it| it.harms());
                 harms.then_some("it has one pod so far, and a second one may do harm")
             }
             _ if pod.block.span.contains(place) && self.store_in_pod(workload).is_some() => Some(SAVING),
-            Some("livenessProbe") => Some("try the probe first: it has never run, and restarts each pod that fails it"),
+            Some("env" | "envFrom") if self.store_of(workload).is_some() && has_storage() => {
+                Some("if it runs without these variables, make sure that none names another folder for its data")
+            }
+            Some("livenessProbe" | "startupProbe") => {
+                Some("try the probe first: it has never run, and restarts each pod that fails it")
+            }
             _ => None,
         }
     }
@@ -70,6 +77,27 @@ impl Cluster<'_> {
         own.filter_map(|problem| woken_field(problem.repair.as_ref()?))
     }
 
+    /// The same as [`Self::minding_the_field`] for a value for which an autoscaler is refused.
+    pub fn minding_the_autoscaler(&self, mut finding: Finding) -> Finding {
+        let Some(autoscaler) = self.all_autoscalers().find(|it| it.object.span.contains(finding.span)) else {
+            return finding;
+        };
+        let Of { id, object, .. } = autoscaler;
+        if let Some(harm) = self.harm_once_served(Of { id, object, body: object }) {
+            (finding.help, finding.repair) = (finding.help.map(|help| format!("{help}; {harm}")), None);
+        }
+        let pods = self.workload_of_autoscaler(autoscaler).and_then(|it| self.replicas_of(it).declared);
+        let may_take_pods = autoscaler.max.known().is_none() && pods > Some(1);
+        finding.repair = finding.repair.map(|repair| repair.risky_if(may_take_pods));
+        finding
+    }
+
+    /// An autoscaler that works on a workload today, and that another one would not replace.
+    pub fn rival_over(&self, workload: WorkloadRef<'_>, other: &Object) -> Option<Of<'_, Autoscaler>> {
+        let is_same = |it: &Object| it.name() == other.name() && it.kind.value == other.kind.value;
+        self.autoscalers_of(workload).find(|it| !is_same(it.object) && self.decides(*it))
+    }
+
     /// What to mind where an object that is refused today would block drains, take pods away, or add one where one may run.
     pub fn harm_once_served(&self, Of { id, object, .. }: Of<'_, Object>) -> Option<String> {
         match &object.body {
@@ -78,6 +106,9 @@ impl Cluster<'_> {
                 .then(|| "change its amount with that, which allows no eviction".to_owned()),
             Body::Autoscaler(body) => {
                 let workload = self.named_by(Of { id, object, body }, body.target.as_ref()?)?;
+                if let Some(rival) = self.rival_over(workload, object) {
+                    return Some(format!("but keep only one of it and {}", rival.title()));
+                }
                 match self.replicas_of(workload).declared {
                     Some(pods @ 2..) => {
                         let most = body.max.known().filter(|most| **most < pods)?;

@@ -393,7 +393,7 @@ pub(super) fn objects<'s>(documents: &Documents<'s>, asked: Span, state: &mut St
     for duplicate in documents.duplicates.iter().filter(|it| is_in_object(it.second)) {
         let problem = refused(duplicate.second, format!("`{}` is written twice", duplicate.key));
         let related = Some((duplicate.first, "it is here already".to_owned()));
-        state.problems.push(help(Problem { related, ..problem }, "remove one of them"));
+        state.problems.push(help(Problem { related, ..problem }, "keep one of them, with what is needed of both"));
     }
     let mut found = Vec::new();
     let has_objects = !documents.heads.is_empty() || documents.values.iter().any(|it| it.get("kind").is_some());

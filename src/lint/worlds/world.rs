@@ -160,7 +160,7 @@ fn are_idle_labels(text: &str, key: Span) -> bool {
 /// definition prints the usual value, and what comes after it another.
 fn replace_by_last(problem: &mut Problem, text: &str) {
     let line = text.get(problem.span.start as usize..).and_then(|rest| rest.lines().next()).unwrap_or("");
-    let is_single = !line.trim_end().ends_with([':', '|', '>', '{', '[', ']']);
+    let is_single = !line.trim_end().ends_with([':', '|', '>', '{', '[']) && !line.contains(": [");
     let Some(help) = problem.help.as_deref().filter(|_| problem.kind == ProblemKind::DuplicateKey) else { return };
     let Some(help) = help.strip_suffix(LOSS) else { return };
     if (is_single || are_idle_labels(text, problem.span)) && help.starts_with("keep one") {

@@ -4,7 +4,7 @@
 use std::collections::BTreeSet;
 
 use crate::cluster::{Cluster, Of};
-use crate::model::{Service, ServicePort, Spanned};
+use crate::model::{Body, Object, Service, ServicePort, Spanned};
 use crate::source::Span;
 
 /// Why the API server refuses a Service.
@@ -30,12 +30,24 @@ impl Cluster<'_> {
         body.selector.as_ref()?;
         let is_whole = |_: &ServiceRejection<'_>| {
             !(self.is_open || self.above.are_there || self.is_live(id) || self.has_misspelled_field_in(object.span))
+                && !self.may_patch_another(service)
         };
-        // A chart may wait to be told its ports.
-        let of_type =
-            || against_type(body).filter(|it| !(self.awaits_values && matches!(it, ServiceRejection::NoPorts(_))));
+        // A chart may wait to be told its ports, and a selector alone is how a patch switches traffic.
+        let is_beside_pods =
+            || self.workloads_of_service(service).any(|it| it.object.span.source == object.span.source);
+        let counts = |it: &ServiceRejection<'_>| {
+            !matches!(it, ServiceRejection::NoPorts(_)) || !self.awaits_values && is_beside_pods()
+        };
+        let of_type = || against_type(body).filter(counts);
         let found = port_names(&body.ports).or_else(|| letters(body).or_else(of_type).filter(is_whole));
         found.filter(|_| !self.has_kustomization_near(object))
+    }
+
+    /// Whether another Service of its name has the type that it leaves out, as one for `kubectl patch` does.
+    fn may_patch_another(&self, service: Of<'_, Service>) -> bool {
+        let is_external = |other: &Object| matches!(&other.body, Body::Service(it) if it.is_external());
+        service.kind.is_absent()
+            && self.objects().any(|other| is_external(other) && other.name() == service.object.name())
     }
 }
 
