@@ -116,6 +116,11 @@ impl<'s> Node<'s> {
         matches!(self.value, Value::Null)
     }
 
+    /// Whether it is `{}` or `[]`.
+    pub(super) fn is_empty(&self) -> bool {
+        matches!(self.value, Value::List(_) | Value::Map(_)) && self.entries().is_empty() && self.items().is_empty()
+    }
+
     /// The string, if it is one.
     pub fn as_text(&self) -> Option<&Text<'s>> {
         match &self.value {

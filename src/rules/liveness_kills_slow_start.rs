@@ -26,7 +26,9 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
             )
             .label(format!("gives up after {killed} s"))
             .because(waits, format!("the readiness probe waits for {ready} s"))
-            .help(format!("add a `startupProbe` with the liveness probe's check, `periodSeconds: {period}` and `failureThreshold: {failures}`"))
+            .help(format!(
+                "add a `startupProbe` with the liveness probe's check, `periodSeconds: {period}` and `failureThreshold: {failures}`"
+            ))
             .about(container.subject()),
         );
     }

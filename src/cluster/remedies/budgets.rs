@@ -49,7 +49,7 @@ impl Cluster<'_> {
         }
         let mut selected = workload.body.selector.iter().flat_map(|it| self.neighbours_selected(workload.object, it));
         // A canary with a narrower selector is advised to get one.
-        let terms = |it: WorkloadRef<'_>| it.body.selector.iter().flat_map(|selector| selector.wanted()).count();
+        let terms = |it: WorkloadRef<'_>| it.body.selector.as_ref().map(|selector| selector.wanted().count());
         let gets_one =
             |other: WorkloadRef<'_>| terms(other) > terms(workload) && self.replicas_of(other).lowest > Some(1);
         let has_own = |other: WorkloadRef<'_>| {

@@ -245,9 +245,9 @@ pub(super) fn check<'s>(node: &mut Node<'s>, shape: &Shape, input: Input<'s>, pr
     };
     let problem = wrong_type(node, wanted, input);
     // `patches` was a list of paths once.
-    let is_path = matches!(shape, Fields(fields) if fields.iter().any(|(name, _)| *name == "path"));
+    let is_path = knows(shape, "path");
     problems.push(match node.as_str().filter(|written| is_path && !written.contains('\n')) {
-        Some(path) => help(problem, format!("{AS_PATH}{path}`")),
+        Some(path) => help(problem, format!("{AS_PATH}{}`", path.strip_prefix("path:").unwrap_or(path))),
         None => problem,
     });
     node.value = Value::Null;
@@ -263,6 +263,23 @@ pub(super) fn is_new(problem: &mut Problem) {
     problem.message += ", and `kustomize build` refuses it from version 5.4 on";
 }
 
+/// Keys whose loss would change what is built: each with a field of the mapping that it is written in, and the way on.
+const MISTAKEN: &[(&str, &str, &str)] = &[
+    ("image", "newName", "write `newName`, or `name` for the image that is replaced"),
+    ("labels", "labelSelector", "write `labelSelector: KEY=VALUE`"),
+    ("metadata", "labelSelector", "write `name` and `namespace` beside `kind`"),
+    ("newName", "images", "move it into its item of `images`"),
+    ("newTag", "images", "move it into its item of `images`"),
+    ("replicas", "count", "write `count`: without it there are 0"),
+    ("tag", "newTag", "write `newTag`"),
+    ("target", "patches", "move it into its item of `patches`"),
+    ("targetNamespace", "resources", "write `namespace`"),
+];
+
+fn knows(shape: &Shape, key: &str) -> bool {
+    matches!(shape, Fields(fields) if fields.iter().any(|(name, _)| *name == key))
+}
+
 fn unknown(entry: &Entry<'_>, fields: &[(&str, Shape)]) -> Problem {
     let problem = refused(entry.key_place, format!("{UNKNOWN} `{}` here", entry.key));
     let has = |key: &str| fields.iter().any(|(name, _)| *name == key);
@@ -274,10 +291,17 @@ fn unknown(entry: &Entry<'_>, fields: &[(&str, Shape)]) -> Problem {
         };
         return help(problem, step);
     }
+    if let Some((_, _, step)) = MISTAKEN.iter().find(|(key, beside, _)| *key == &*entry.key && has(beside)) {
+        return help(problem, *step);
+    }
     // With a mapping, nobody has meant a list of paths.
     let may_be = |shape: &Shape| !matches!((shape, &entry.value.value), (List(Text), Value::Map(_)));
     match near::nearest(&entry.key, fields.iter().filter(|(_, shape)| may_be(shape)).map(|(name, _)| *name)) {
         Some(name) => help(problem, format!("write `{name}`")),
+        None if has("pairs") && entry.value.as_str().is_some() => {
+            help(problem, "move it under `pairs`, if it is a label")
+        }
+        None if has("target") && knows(&SELECTOR, &entry.key) => help(problem, "move it under `target`"),
         None => help(problem, "remove it: `kustomize build` accepts no unknown field"),
     }
 }
@@ -294,6 +318,12 @@ fn wrong_type(node: &Node<'_>, wanted: &str, input: Input<'_>) -> Problem {
         (Value::Plain(_), "a string") => help(problem, format!("write `\"{written}\"`")),
         (Value::Text(text), "a whole number") if text.parse::<i64>().is_ok() => {
             help(problem, format!("write `{text}`, without quotes"))
+        }
+        (_, "a string") if node.get("kind").is_some() || node.items().iter().any(|it| it.get("op").is_some()) => {
+            help(problem, "write `|-` in front of its lines, if it is a patch")
+        }
+        (Value::Map(entries), "a string") if entries.len() == 1 && node.get("path").is_some() => {
+            help(problem, "write the path alone, without `path:`")
         }
         (Value::Map(_), "a string") => {
             help(problem, "put it in quotes if it is one text; else move it to where it belongs")

@@ -54,7 +54,8 @@ pub(super) fn load<'s>(files: Files<'s>, folder: &str) -> Result<Kustomization<'
     let is_missing = |path: &str| join(folder, path).is_some_and(|path| matches!(files(&path), Found::Nothing));
     for problem in &mut kustomization.problems {
         if meant_path(problem).is_some_and(is_missing) {
-            problem.help = Some("remove it: there is no such file".to_owned());
+            problem.help =
+                Some("correct the path and write `path:` before it, or remove it: there is no such file".to_owned());
         }
     }
     Ok(kustomization)

@@ -40,7 +40,7 @@ impl Merge<'_> {
         let place = field(target, "name").map_or(target.place, |name| name.place);
         let what = if kind.is_empty() { "object" } else { kind };
         let message = format!("{FINDS_NO} {what} `{name}`, and `kustomize build` leaves it out");
-        let is_of_pods = MAKERS.contains(&kind) || KEEPERS.contains(&kind);
+        let is_of_pods = MAKERS.iter().chain(KEEPERS).any(|it| it.eq_ignore_ascii_case(kind));
         let loss = if is_of_pods || ["", "CronJob", "HelmRelease", "Job"].contains(&kind) {
             ProblemKind::WithoutObject
         } else {
@@ -122,10 +122,11 @@ impl Merge<'_> {
     }
 }
 
-/// What makes the pods of a name, where a patch takes it for another kind that does.
+/// What makes the pods of a name, where a patch takes it for another kind that does; or what it has in other letters.
 pub(super) fn of_other_kind<'o, 's>(objects: &'o [Object<'s>], kind: &str, name: &str) -> Option<&'o Object<'s>> {
     let makes_pods = |object: &&Object<'_>| MAKERS.contains(&kind) && MAKERS.contains(&object.kind());
-    objects.iter().filter(makes_pods).find(|object| object.is_or_was(name))
+    let is_misspelled = |object: &&Object<'_>| object.kind() != kind && object.kind().eq_ignore_ascii_case(kind);
+    objects.iter().filter(|it| makes_pods(it) || is_misspelled(it)).find(|object| object.is_or_was(name))
 }
 
 /// The custom resource of a name, where a patch takes it for a like kind of the same makers: `ClusterPolicy` of `kyverno.io`

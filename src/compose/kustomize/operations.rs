@@ -186,7 +186,10 @@ fn missing(root: &Node<'_>, path: &[String], place: Span) -> Problem {
     let behind = path.get(..=known).unwrap_or(path);
     let problem = refused(place, format!("there is no {}", shown(behind)));
     let last = path.len() == behind.len();
-    let step = if last {
+    let has_slash = matches!(path, [.., marks, _, _] if marks == "annotations" || marks == "labels");
+    let step = if has_slash {
+        "write `~1` for the `/` within a key"
+    } else if last {
         "correct its path, or remove this operation, and the patch if it has no other"
     } else {
         "add that first, or correct the path"

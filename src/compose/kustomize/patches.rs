@@ -58,7 +58,11 @@ impl<'s> Patch<'s> {
             if !has(&["kind"]) || !has(&["metadata", "name"]) {
                 let problem =
                     refused(patch.place, "a patch has to name a kind and an object, even one with a `target`");
-                problems.push(help(problem, "write `kind` and `metadata.name`, or a list of operations"));
+                let step = match patch.as_str() {
+                    Some(_) => "write `path` in place of `patch`, if this is the name of a file",
+                    None => "write `kind` and `metadata.name`, or a list of operations",
+                };
+                problems.push(help(problem, step));
                 return None;
             }
         }
@@ -74,7 +78,7 @@ fn unlisted<'s>(patches: Vec<Node<'s>>) -> Vec<Node<'s>> {
         Some(items) => items.items().to_vec(),
         None => vec![patch],
     };
-    patches.into_iter().flat_map(items).collect()
+    patches.into_iter().filter(|patch| !patch.is_empty()).flat_map(items).collect()
 }
 
 /// What is said about a patch beside its text.
@@ -145,9 +149,8 @@ pub(super) fn apply<'s>(objects: &mut Vec<Object<'s>>, patch: &Patch<'s>, how: &
         }
         (Patch::Operations(operations), None) => {
             let problem = refused(operations.place, "a JSON patch does not say which object it is for");
-            merge
-                .problems
-                .push(help(problem, "add `target: {kind: KIND, name: NAME}` to its item in the kustomization"));
+            let step = "add `target: {kind: KIND, name: NAME}` to its item, which has to be one of `patches`";
+            merge.problems.push(help(problem, step));
         }
     }
 }
@@ -231,11 +234,21 @@ fn meant_by(objects: &[Object<'_>], patch: &Node<'_>, is_open: bool) -> Result<u
                 said(&["metadata", "namespace"]).is_empty() || object.is_known_as(kind, namespace, object.name())
             };
             let known = || objects.iter().filter(|object| object.kind() == kind).filter(is_there).map(Object::name);
-            Err(Some(match alike.clone().next() {
+            let nearest = alike.min_by_key(|it| strsim::osa_distance(it.namespace_as(name), namespace));
+            Err(Some(match nearest {
+                Some(other) if other.api_version().is_empty() && !version.is_empty() => {
+                    let related = Some((other.place(), "it has no version".to_owned()));
+                    help(Problem { related, ..problem }, format!("write `apiVersion: {version}` in the object"))
+                }
                 Some(other) if other.api_version() != version => {
+                    let fields = if other.api_version() == "autoscaling/v1" {
+                        ", which has neither `metrics` nor `behavior`, or raise the object's"
+                    } else {
+                        ""
+                    };
                     let problem =
                         Problem { related: Some((other.place(), "it has another version".to_owned())), ..problem };
-                    help(problem, format!("write `apiVersion: {}`", other.api_version()))
+                    help(problem, format!("write `apiVersion: {}`{fields}", other.api_version()))
                 }
                 Some(other) => {
                     let problem =

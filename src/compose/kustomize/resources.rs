@@ -19,6 +19,13 @@ const KEPT_OUT: &str = "a file that is not in this copy";
 /// How many steps up may be missing in a path.
 const STEPS: usize = 3;
 
+/// What tells in a path why nothing is there, and the way on.
+const SLIPS: &[(&str, &str)] = &[
+    ("*", "name each file: `kustomize build` takes no pattern"),
+    ("\\", "write `/` between folders"),
+    (".yaml ", "give each path a line and a dash of its own, in line with the others"),
+];
+
 /// How many kustomizations may lead to one another.
 const DEEPEST: usize = 64;
 
@@ -248,7 +255,9 @@ impl<'s> Kustomize<'s> {
             && let Some(rest) = inner.strip_prefix(folder).filter(|_| !holds(&inner, level.folder))
         {
             let written = entry.as_str()?.trim_end_matches('/');
-            return Some(format!("write `{written}{rest}`, which has one"));
+            return Some(format!(
+                "write `{written}{rest}`, which has one, if that is all; else add a `kustomization.yaml` there"
+            ));
         }
         let step = "add a `kustomization.yaml` there that names its files with objects";
         (!holds(level.folder, folder)).then(|| step.to_owned())
@@ -277,6 +286,9 @@ impl<'s> Kustomize<'s> {
             return help(problem, step);
         }
         let kind = if role == NamedAs::Resource { ProblemKind::Missing } else { problem.kind };
+        if let Some((_, step)) = SLIPS.iter().find(|(mark, _)| path.contains(mark)) {
+            return help(Problem { kind, ..problem }, *step);
+        }
         let step = if self.is_all_missing(level) { "write `resources: []`" } else { "remove it" };
         let within =
             if role == NamedAs::Part && path.starts_with("../") { " to a file within this folder" } else { "" };
@@ -384,6 +396,9 @@ fn key_and_path<'n>(entry: &'n Node<'_>, role: NamedAs) -> (&'n str, &'n str) {
 pub(super) fn objects<'s>(documents: &Documents<'s>, asked: Span, state: &mut State<'s>) -> Vec<Object<'s>> {
     if !state.waits_for_program(documents, asked) {
         state.problems.extend(documents.errors.iter().cloned().map(super::syntax));
+        if !documents.errors.is_empty() {
+            state.open(asked, "a document that cannot be read");
+        }
     }
     // What is no object is told once.
     let is_in_object = |place: Span| {
@@ -397,7 +412,7 @@ pub(super) fn objects<'s>(documents: &Documents<'s>, asked: Span, state: &mut St
     }
     let mut found = Vec::new();
     let has_objects = !documents.heads.is_empty() || documents.values.iter().any(|it| it.get("kind").is_some());
-    let mut open: Vec<Node<'s>> = documents.values.iter().rev().cloned().collect();
+    let mut open: Vec<Node<'s>> = documents.values.iter().rev().filter(|it| !it.is_empty()).cloned().collect();
     while let Some(value) = open.pop() {
         let said = |path: &[&str]| value.at(path).and_then(Node::scalar).map_or("", |text| text);
         let kind = said(&["kind"]);

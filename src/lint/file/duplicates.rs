@@ -40,6 +40,7 @@ pub(in crate::lint) fn problems(tree: &Tree<'_>, read_as: ReadAs) -> Vec<Problem
     let begins = second_object(text, duplicates).map(|duplicate| duplicate.key.as_str());
     let mut slips = BTreeSet::new();
     let are_copies = LazyCell::new(|| has_only_copies(tree));
+    let mut item: Option<Range<Span>> = None;
     let mut problem = |duplicate: &Duplicate| {
         if let Some(slip) = indented_too_far(text, duplicate) {
             return slips.insert(slip.span).then_some(slip);
@@ -64,9 +65,26 @@ pub(in crate::lint) fn problems(tree: &Tree<'_>, read_as: ReadAs) -> Vec<Problem
         };
         let in_kustomization = read_as == ReadAs::Kustomization;
         let help = if in_kustomization { Some(keep_all(duplicate, values, problem.kind)) } else { problem.help };
+        if begins_an_item(text, duplicate) && problem.kind == ProblemKind::DuplicateKey {
+            item = Some(duplicate.first..duplicate.second);
+        }
+        let lacks_dash = item.as_ref().is_some_and(|item| item.contains(&duplicate.first));
+        let help = help.map(|help| {
+            if lacks_dash {
+                format!("if these are two items, write `- ` where the second begins; else {help}")
+            } else {
+                help
+            }
+        });
         Some(Problem { help, ..problem })
     };
     duplicates.iter().filter(|duplicate| !is_blackened(&duplicate.key)).filter_map(&mut problem).collect()
+}
+
+/// Whether a key is one with which items of lists begin, and has a dash where it first stands.
+fn begins_an_item(text: &str, duplicate: &Duplicate) -> bool {
+    ["containerPort", "host", "key", "mountPath", "name", "path", "port"].contains(&duplicate.key.as_str())
+        && text.get(..duplicate.first.start as usize).is_some_and(|before| before.ends_with("- "))
 }
 
 /// Whether the further objects of a document are the first one again, so that nothing is lost.
@@ -105,9 +123,9 @@ const ALIKE: &[&[&str]] = &[
 
 const TOO_FAR: &str = "is indented too far";
 
-/// Whether a problem is about a key that is indented too far. Its related place is the first key that is repeated by that.
+/// Whether a problem is the one cause for which keys are repeated: a key that is indented too far, or a missing `---`.
 pub(in crate::lint) fn is_slip(problem: &Problem) -> bool {
-    problem.kind == ProblemKind::DuplicateKey && problem.message.contains(TOO_FAR)
+    problem.kind == ProblemKind::DuplicateKey && (problem.message.contains(TOO_FAR) || problem.message == NOT_PARTED)
 }
 
 /// The one mistake for which keys are written twice, where the key that the second ones belong to stands in line with them.

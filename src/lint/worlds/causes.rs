@@ -107,7 +107,7 @@ fn near_file<'f>(
     moved.next().filter(|file| moved.next().is_none() && !is_named(file)).map(str::to_owned)
 }
 
-/// What is told already about the key whose indentation is the cause that another one is written twice.
+/// What is told already about the cause for which a key is written twice.
 fn slip<'f>(problem: &Problem, file: impl Fn() -> Option<&'f File>) -> Option<&'f Problem> {
     let (first, _) = problem.related.as_ref().filter(|_| problem.message.ends_with("is written twice"))?;
     let mut slips = file()?.problems.iter().filter(|other| duplicates::is_slip(other));

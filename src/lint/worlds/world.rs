@@ -163,7 +163,7 @@ fn replace_by_last(problem: &mut Problem, text: &str) {
     let is_single = !line.trim_end().ends_with([':', '|', '>', '{', '[']) && !line.contains(": [");
     let Some(help) = problem.help.as_deref().filter(|_| problem.kind == ProblemKind::DuplicateKey) else { return };
     let Some(help) = help.strip_suffix(LOSS) else { return };
-    if (is_single || are_idle_labels(text, problem.span)) && help.starts_with("keep one") {
+    if (is_single || are_idle_labels(text, problem.span)) && help.contains("keep one") {
         problem.kind = ProblemKind::RepeatedKey;
     }
     problem.help = Some(format!("{help}Helm silently takes the last"));

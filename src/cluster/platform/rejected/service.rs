@@ -29,8 +29,11 @@ impl Cluster<'_> {
         let Of { id, object, body } = service;
         body.selector.as_ref()?;
         let is_whole = |_: &ServiceRejection<'_>| {
-            !(self.is_open || self.above.are_there || self.is_live(id) || self.has_misspelled_field_in(object.span))
-                && !self.may_patch_another(service)
+            !(self.is_open
+                || self.above.are_there
+                || self.is_live(id)
+                || self.has_misspelled_field_in(object.span)
+                || self.may_patch_another(service))
         };
         // A chart may wait to be told its ports, and a selector alone is how a patch switches traffic.
         let is_beside_pods =
