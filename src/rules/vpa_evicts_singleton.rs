@@ -11,10 +11,6 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         if replicas.lowest != Some(1) || !workload.is_replicated() {
             continue;
         }
-        // It asks for an eviction, as a drain does.
-        if cluster.budgets_of(workload).filter_map(|it| cluster.budget_at_minimum(it)).any(|it| it.allowed == 0) {
-            continue;
-        }
         let finding = Finding::at(
             least.place(),
             format!("{} may evict the only pod of {} whenever {when}", vertical.title(), workload.title()),
