@@ -21,7 +21,7 @@ fn succeeds(list: &List, is_strict: bool) -> bool {
             Connector::Or => before || passes(next, is_strict),
         })
     };
-    list.last().is_some_and(item) && (!is_strict || list.iter().all(item))
+    list.split_last().is_some_and(|(last, before)| item(last) && (!is_strict || before.iter().all(item)))
 }
 
 fn passes(pipeline: &Pipeline, is_strict: bool) -> bool {
@@ -96,6 +96,8 @@ mod tests {
             "true",
             "curl localhost:${PORT} || true",
             "echo ok",
+            "curl localhost || true",
+            "set -x; check; echo ok",
             "kill -0 1 || true",
             "for port in 1 2; do $HOME/check $port; done; exit 0",
             "ps aux; exit 0",
@@ -113,6 +115,9 @@ mod tests {
     fn others_can() {
         for script in [
             "curl localhost",
+            "check && echo ok",
+            "set -e; x; echo ok",
+            "test -f /x || exit 1",
             "check && \\\n  echo ok",
             "check # || true",
             "mysql -e 'select 1; echo ok'",

@@ -304,7 +304,10 @@ fn a_wrong_path_is_corrected_to_one_that_is_taken() {
     assert!(remove.starts_with("correct the path, or remove it, unless a script puts something there"), "{remove}");
     assert!(help("{namespace: shop, resources: [api.yaml]}", &built).starts_with("correct the path, or remove it"));
     assert_eq!(help("{resources: [own.yaml], patches: [own.yaml]}", &[]), "write `path: own.yaml`");
-    assert!(help("{resources: [own.yaml], patches: [more.yaml]}", &[]).ends_with("there is no such file"));
+    assert_eq!(
+        help("{resources: [own.yaml], patches: [more.yaml]}", &[]),
+        "correct the path and write `path:` before it, or remove it: there is no such file"
+    );
     assert!(help("resources: ['*.yaml']", &[]).ends_with("takes no pattern"));
     let beside = "add a `kustomization.yaml` there that names its files with objects";
     assert_eq!(help("resources: [../../shop]", &[("shop/web.yaml", web)]), beside);

@@ -193,6 +193,7 @@ fn no_fix_is_safe_that_may_keep_a_pod_from_starting_or_an_update_from_ending() {
         ("recreate-downtime", leads.to_owned(), "", None),
         ("shell-wrapper-blocks-sigterm", script("migrate; serve"), "", Some(true)),
         ("shell-wrapper-blocks-sigterm", script(". /lib.sh; gunicorn app"), "", Some(false)),
+        ("shell-wrapper-blocks-sigterm", script(". /lib.sh; serve"), "", None),
         ("shell-wrapper-blocks-sigterm", script("serve; curl localhost/quit"), "", None),
     ];
     for (rule, container, more, is_safe) in table {

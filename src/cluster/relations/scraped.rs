@@ -99,8 +99,7 @@ impl Cluster<'_> {
     fn find_callers(&self) -> HashMap<String, Vec<u32>> {
         let services = self.objects().filter(|object| matches!(object.body, Body::Service(_)));
         let mut callers: HashMap<_, _> = services.map(|service| (service.name().to_owned(), Vec::new())).collect();
-        let workloads = self.all.workloads.iter().filter_map(|&id| self.workload(id));
-        for container in workloads.flat_map(|workload| self.containers(workload)) {
+        for container in self.all_workloads().flat_map(|workload| self.containers(workload)) {
             let values = container.env.iter().filter_map(|variable| variable.value.as_deref());
             let texts = values.chain(container.words().flatten());
             for word in texts.flat_map(|text| text.split(|c: char| !c.is_ascii_alphanumeric() && c != '-')) {
