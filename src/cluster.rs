@@ -189,7 +189,7 @@ pub struct Cluster<'o> {
     own_syncs: HashMap<u32, Vec<ArgoSync>>,
     /// Made when first asked for, as these are.
     workloads_by_folder: OnceLock<ByFolder>,
-    workloads_by_file: OnceLock<HashMap<SourceId, Vec<u32>>>,
+    by_place: OnceLock<Vec<u32>>,
     custom_by_folder: OnceLock<ByFolder>,
     unread_by_folder: OnceLock<ByFolder>,
     /// Those that may be in any namespace have the empty one.
@@ -345,7 +345,7 @@ impl<'o> Cluster<'o> {
             purposes,
             dump,
             workloads_by_folder: OnceLock::new(),
-            workloads_by_file: OnceLock::new(),
+            by_place: OnceLock::new(),
             lookup: OnceLock::new(),
             custom_by_folder: OnceLock::new(),
             unread_by_folder: OnceLock::new(),

@@ -7,6 +7,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
     for lost in cluster.lost_ports() {
         let LostPort { route, service, port, meant, lacks, is_heard } = &lost;
         let (asked, title) = (asked(&port.value), service.title());
+        let tls = if lost.lacks_tls() { "; if that expects TLS, the controller has to speak it" } else { "" };
         let finding = Finding::at(
             port.place(),
             format!("clients of {} get errors in place of {title}, which has no port {asked}", route.title()),
@@ -19,9 +20,9 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
                 format!("give {title} the port {asked}: its pods listen there, and on none that it leads to{names}")
             }
             (Some(number), _) if route.object.api_version.value == "networking.k8s.io/v1" && matches!(port.value, PortRef::Name(_)) => {
-                format!("ask for port {number}, the one that {title} has for its pods: `port: {{number: {number}}}`")
+                format!("ask for port {number}, the one that {title} has for its pods: `port: {{number: {number}}}`{tls}")
             }
-            (Some(number), _) => format!("ask for port {number}, the one that {title} has for its pods"),
+            (Some(number), _) => format!("ask for port {number}, the one that {title} has for its pods{tls}"),
             (None, Some(protocol)) if service.is_external() => format!(
                 "name a new ClusterIP Service with the port {asked} and `protocol: {protocol}`, and a `targetPort` where its pods listen: {title} would open it to the outside"
             ),
@@ -50,7 +51,7 @@ fn asked(port: &PortRef) -> String {
 
 /// The port in the same terms: a number for a number, and a name for a name.
 fn repair(lost: &LostPort<'_>) -> Option<Repair> {
-    let meant = lost.meant.filter(|_| !lost.is_heard)?;
+    let meant = lost.meant.filter(|_| !lost.is_heard && !lost.lacks_tls())?;
     Some(match &lost.port.value {
         PortRef::Number(_) => {
             let number = *meant.port.known()?;

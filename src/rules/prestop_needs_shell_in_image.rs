@@ -24,15 +24,18 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
                 None if program == "sleep" => "an image without coreutils".to_owned(),
                 None => "an image without a shell and coreutils".to_owned(),
             };
+            let other_image = || {
+                format!(
+                    "take a variant of the image that has `{program}`, or from Kubernetes 1.30 on `sleep` in place of `exec`"
+                )
+            };
             let mut finding = Finding::at(
                 place,
                 format!("the image of container `{name}` has no `{program}`: the hook fails at once{harm}"),
             )
             .label(format!("`{program}` does not exist there"))
-            .because(
-                image,
-why            )
-            .help(advice.unwrap_or_else(|| format!("take a variant of the image that has `{program}`, or from Kubernetes 1.30 on `sleep` in place of `exec`")))
+            .because(image, why)
+            .help(advice.unwrap_or_else(other_image))
             .repair(cluster.sleep_in_place_of(container, "exec", *meant))
             .about(container.subject());
             let tidies_up = cluster.hook_words(container).last().is_some_and(|script| script.starts_with("rm "));

@@ -65,20 +65,22 @@ impl Cluster<'_> {
 
     /// Whether the Dockerfile that the image of a container is built from has one of some words.
     pub(super) fn recipe_has(&self, container: ContainerRef<'_>, words: &[&str]) -> bool {
-        let text =
-            container.container.image_or_pattern().zip(self.repository(container)).and_then(|(image, repository)| {
-                self.read(&repository, self.recipe_of(&Image::parse(image), &repository)?)
-            });
-        text.is_some_and(|text| words.iter().any(|word| text.contains(word)))
+        self.recipe_text(container).is_some_and(|(_, text)| words.iter().any(|word| text.contains(word)))
+    }
+
+    fn recipe_text(&self, container: ContainerRef<'_>) -> Option<(String, String)> {
+        let image = Image::parse(container.container.image_or_pattern()?);
+        let repository = self.repository(container)?;
+        let path = self.recipe_of(&image, &repository)?;
+        Some((path.to_owned(), self.read(&repository, path)?))
     }
 
     /// The Dockerfile of the repository that the image of a container is certainly built from, with its path. SIGTERM stops
     /// what it starts.
     pub(super) fn own_recipe(&self, container: ContainerRef<'_>) -> Option<(String, Dockerfile)> {
         let image = Image::parse(container.container.image_or_pattern()?);
-        let repository = self.repository(container)?;
-        let path = self.recipe_of(&image, &repository)?.to_owned();
-        let recipe = hook::dockerfile(&self.read(&repository, &path)?)?;
+        let (path, text) = self.recipe_text(container)?;
+        let recipe = hook::dockerfile(&text)?;
         // Who builds upon the image of the same name may have published neither.
         let is_upon_own = Image::parse(&recipe.base).name == image.name;
         let stops_by_term = matches!(recipe.stop_signal.as_deref(), None | Some("SIGTERM" | "TERM" | "15"));

@@ -34,6 +34,18 @@ pub struct LostPort<'c> {
 }
 
 impl LostPort<'_> {
+    /// Whether the port that is meant seems to expect TLS, and nothing tells the route's controller to speak it.
+    pub fn lacks_tls(&self) -> bool {
+        let is_for_tls = |port: &ServicePort| match port.name.known() {
+            Some(name) => name.split('-').any(|part| ["https", "ssl", "tls"].contains(&part)),
+            None => matches!(port.port.known(), Some(443 | 8443)),
+        };
+        let mut annotations = self.route.object.metadata.annotations.entries.iter();
+        ["Ingress", "HTTPRoute"].contains(&self.route.object.kind.value.as_str())
+            && self.meant.is_some_and(is_for_tls)
+            && !annotations.any(|it| it.key.ends_with("/backend-protocol") || it.key.ends_with("/ssl-passthrough"))
+    }
+
     /// What the only port of the Service is called, where that is a protocol which the clients of the route do not speak.
     pub fn other_protocol(&self) -> Option<&str> {
         let [only] = self.service.body.ports.as_slice() else { return None };

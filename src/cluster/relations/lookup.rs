@@ -8,8 +8,9 @@ use foldhash::fast::RandomState;
 use super::scope::ByFolder;
 use super::select::{Match, matches};
 use crate::cluster::platform::run_time::may_come_later;
-use crate::cluster::{Cluster, Distance, WorkloadRef};
+use crate::cluster::{Cluster, Distance, Of, WorkloadRef};
 use crate::model::{Body, Labels, Object, Selector, is_token};
+use crate::source::Span;
 
 /// A workload with the labels of its pods, and whether a selector matches these.
 pub(in crate::cluster) type Selected<'c> = (WorkloadRef<'c>, &'c Labels, Match);
@@ -94,6 +95,18 @@ impl Cluster<'_> {
             }
             lookup
         })
+    }
+
+    /// The object that is written around a place.
+    pub(in crate::cluster) fn object_at(&self, place: Span) -> Option<Of<'_, Object>> {
+        let key = |id: &u32| self.object(*id).map(|object| (object.span.source, object.span.start));
+        let all = self.by_place.get_or_init(|| {
+            let mut all = [&self.all.workloads[..], &self.all.services, &self.all.others].concat();
+            all.sort_by_key(key);
+            all
+        });
+        let id = *all.get(all.partition_point(|id| key(id) <= Some((place.source, place.start))).checked_sub(1)?)?;
+        self.object(id).filter(|object| object.span.contains(place)).map(|object| Of { id, object, body: object })
     }
 
     /// All objects of a kind and a name, also those that no rule speaks of.

@@ -30,6 +30,12 @@ impl Cluster<'_> {
                 self.sleep_in_place_of(container, "exec", delay),
             );
         }
+        if words.first() == Some(&"sh") && self.lacks_sh(container) {
+            return (
+                "its image has no shell: call one program that it has, or take a variant with `sh`".to_owned(),
+                None,
+            );
+        }
         let due = self.due_delay(container);
         if self.would_refuse_requests(container, &meant)
             && let Some(command) = behind_delay(&words, due)

@@ -1,8 +1,6 @@
 //! What a workload is after a repair: whether two of its pods then run at once that may not, and how bad it is when an
 //! update stops all of them.
 
-use foldhash::HashMap;
-
 use crate::cluster::relations::loose::OF_RELEASE;
 use crate::cluster::{Cluster, Need, Of, StrategyKind, Twice, WorkloadRef};
 use crate::finding::{Severity, Subject};
@@ -188,16 +186,7 @@ impl Cluster<'_> {
     }
 
     pub(super) fn workload_at(&self, place: Span) -> Option<WorkloadRef<'_>> {
-        let by_file = self.workloads_by_file.get_or_init(|| {
-            let mut by_file: HashMap<_, Vec<_>> = HashMap::default();
-            for workload in self.all_workloads() {
-                by_file.entry(workload.object.span.source).or_default().push(workload.id);
-            }
-            by_file
-        });
-        let here = by_file.get(&place.source)?;
-        let before = here.partition_point(|&id| self.object(id).is_some_and(|it| it.span.start <= place.start));
-        self.workload(*here.get(before.checked_sub(1)?)?).filter(|workload| workload.object.span.contains(place))
+        self.workload(self.object_at(place)?.id)
     }
 }
 

@@ -1,5 +1,6 @@
 //! What else happens when something begins to count that was dropped or refused so far.
 
+use crate::cluster::relations::exposure::declares;
 use crate::cluster::{Cluster, Of, WorkloadRef};
 use crate::finding::Finding;
 use crate::model::{Autoscaler, Body, Budget, Object};
@@ -29,6 +30,11 @@ impl Cluster<'_> {
         match field {
             Some("clusterIP" | "storageClassName" | "volumeClaimTemplates") => return Some(ANEW),
             Some("namespace") => return Some("what was created without the field stays where it is, with its data"),
+            Some("targetPort") if self.is_heard_without_target(place) => {
+                return Some(
+                    "but its pods declare the number of `port`: remove the field unless they listen on this one",
+                );
+            }
             _ => {}
         }
         let workload = self.workload_at(place).filter(WorkloadRef::is_long_running)?;
@@ -62,6 +68,15 @@ impl Cluster<'_> {
         }
     }
 
+    /// Whether the port of a Service around a place leads to one that its pods declare.
+    fn is_heard_without_target(&self, place: Span) -> bool {
+        let Some(Of { id, object, .. }) = self.object_at(place) else { return false };
+        let Body::Service(body) = &object.body else { return false };
+        let mut containers = self.workloads_of_service(Of { id, object, body }).flat_map(|it| self.containers(it));
+        let port = body.ports.iter().find(|port| port.place.span.contains(place));
+        port.is_some_and(|port| containers.any(|container| declares(container, port)))
+    }
+
     /// Whether a budget has its amount in a field that does not count.
     pub fn has_misspelled_amount(&self, budget: Of<'_, Budget>) -> bool {
         self.meant_fields(budget.object).any(|it| matches!(it, "maxUnavailable" | "minAvailable"))
@@ -79,11 +94,10 @@ impl Cluster<'_> {
 
     /// The same as [`Self::minding_the_field`] for a value for which an autoscaler is refused.
     pub fn minding_the_autoscaler(&self, mut finding: Finding) -> Finding {
-        let Some(autoscaler) = self.all_autoscalers().find(|it| it.object.span.contains(finding.span)) else {
-            return finding;
-        };
-        let Of { id, object, .. } = autoscaler;
-        if let Some(harm) = self.harm_once_served(Of { id, object, body: object }) {
+        let Some(whole @ Of { id, object, .. }) = self.object_at(finding.span) else { return finding };
+        let Body::Autoscaler(body) = &object.body else { return finding };
+        let autoscaler = Of { id, object, body: &**body };
+        if let Some(harm) = self.harm_once_served(whole) {
             (finding.help, finding.repair) = (finding.help.map(|help| format!("{help}; {harm}")), None);
         }
         let pods = self.workload_of_autoscaler(autoscaler).and_then(|it| self.replicas_of(it).declared);

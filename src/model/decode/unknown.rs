@@ -91,6 +91,11 @@ impl Reader {
         };
         let (kind, loss) = match advice {
             Advice::Drop(_) => (ProblemKind::IdleField, ", and nothing is lost"),
+            Advice::Write("targetPort")
+                if at.node.get("port").is_some_and(|it| it.value.value() == entry.value.value()) =>
+            {
+                loss(true)
+            }
             _ if is_missed(advice, mapping, at.node) => (ProblemKind::MisspelledField, REQUIRED),
             _ => loss(advice.is_idle(mapping, entry.value) && !has_fields_beside(at.node, mapping, entry)),
         };

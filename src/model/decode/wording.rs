@@ -192,7 +192,13 @@ fn command_line(at: At<'_>, text: &str) -> Wording {
         ("args", [flag, ..]) if !is_unclear && is_plain && flag.starts_with("--") => list(&words, true),
         ("command", [first, ..]) if !is_unclear && !first.starts_with('-') => {
             let needs_shell = !is_plain || first.contains('=') || OF_SHELLS.contains(first);
-            if needs_shell { list(&["sh", "-c", text], true) } else { list(&words, true) }
+            if !needs_shell {
+                list(&words, true)
+            } else if at.node.mapping_above().is_some_and(|container| container.get("args").is_some()) {
+                Wording::only("write `command: [sh, -c]`, and this line with its arguments as the only item of `args`")
+            } else {
+                list(&["sh", "-c", text], true)
+            }
         }
         _ => Wording::only("write an item for each argument; a script behind `-c` is one"),
     }

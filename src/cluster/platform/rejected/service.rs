@@ -46,11 +46,13 @@ impl Cluster<'_> {
         found.filter(|_| !self.has_kustomization_near(object))
     }
 
-    /// Whether another Service of its name has the type that it leaves out, as one for `kubectl patch` does.
+    /// Whether it leaves its type to a Service that is there, as one for `kubectl patch` does.
     fn may_patch_another(&self, service: Of<'_, Service>) -> bool {
         let is_external = |other: &Object| matches!(&other.body, Body::Service(it) if it.is_external());
         service.kind.is_absent()
-            && self.objects().any(|other| is_external(other) && other.name() == service.object.name())
+            && (self.purposes.is_called_patch(service.object.span)
+                || service.lacks_ports && !service.external_traffic_policy.is_absent()
+                || self.objects_called("Service", service.object.name()).any(is_external))
     }
 }
 
