@@ -5,7 +5,7 @@
 # shows        flags and variables that only it takes: they tell what an image's own command runs
 # runtime      what it needs: a container that runs something else does not read these settings
 # time         where it is told the time: `flags`, `variables`, and `keys` of its files with all that is above them
-# delay        where it is told to wait before that time begins
+# delay        where it is told to wait before that time begins; no_delay  where that is switched off, by the value `is`
 # unless       where it is told not to wait at all, by the value `is`
 # profile      where it is told which parts of its files hold, and the `default`
 # profile_key  what stands in front of a key that is for the profile `*`
@@ -59,6 +59,7 @@
   runtime: java
   time: {flags: [-Dquarkus.shutdown.timeout], variables: [QUARKUS_SHUTDOWN_TIMEOUT], keys: [quarkus.shutdown.timeout]}
   delay: {flags: [-Dquarkus.shutdown.delay], variables: [QUARKUS_SHUTDOWN_DELAY], keys: [quarkus.shutdown.delay]}
+  no_delay: {variables: [QUARKUS_SHUTDOWN_DELAY_ENABLED], keys: [quarkus.shutdown.delay-enabled], is: "false"}
   profile: {flags: [-Dquarkus.profile], variables: [QUARKUS_PROFILE], keys: [quarkus.profile], default: prod}
   profile_key: "%*."
   options: [JAVA_OPTS_APPEND, JDK_JAVA_OPTIONS, JAVA_TOOL_OPTIONS]

@@ -131,6 +131,8 @@ pub struct ServiceMonitor {
     pub selector: Option<Selector>,
     /// `endpoints[].port`
     pub ports: Vec<String>,
+    /// `endpoints[].targetPort`
+    pub targets: Vec<PortRef>,
 }
 
 /// An APIService.

@@ -31,9 +31,11 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         if cluster.lacks_budget(workload) {
             help.push_str(", and guard its pods with a PodDisruptionBudget");
         }
+        let when =
+            if workload.is_stateful() { "each update, and a drained or lost node," } else { "a drained or lost node" };
         let harm = match minimum {
             0 => format!("after a quiet time requests to {} fail until a pod has started", exposure.service.title()),
-            _ => format!("at low load a drained or lost node stops all requests to {}", exposure.service.title()),
+            _ => format!("at low load {when} stops all requests to {}", exposure.service.title()),
         };
         out.push(
             Finding::at(

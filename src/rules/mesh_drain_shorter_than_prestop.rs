@@ -3,14 +3,15 @@ use crate::finding::{Finding, Severity};
 use crate::words::seconds;
 
 pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
-    for workload in cluster.workloads() {
-        let Some(drain) = cluster.proxy_drain(workload) else { continue };
+    for (workload, drain) in cluster.workloads().flat_map(|it| cluster.proxy_drains(it).map(move |drain| (it, drain))) {
         let slowest = cluster.slowest_to_stop(workload);
         let outlasts = cluster.grace_of(workload).filter(|grace| cluster.outlasts(&drain, *grace));
         let mesh = drain.mesh.name();
         let proxy = if drain.mesh == Mesh::Dapr { "sidecar" } else { "proxy" };
         let before = drain.until.map_or_else(String::new, |version| format!("before version {version}, "));
         let (message, help) = match (outlasts, slowest) {
+            // `stop-time-exceeds-grace-period` counts both of its times.
+            (Some(_), _) if drain.mesh == Mesh::Dapr && cluster.stop_time_of_dapr(workload).is_some() => continue,
             (Some(grace), _) => {
                 // The hooks of a pod run at the same time, so the longest one counts.
                 let longest = slowest.map_or(drain.serves, |(_, delay)| delay.max(drain.serves));

@@ -39,6 +39,7 @@ impl Cluster<'_> {
             || self.ends_in_hook(container)
             || is_trapped()
             || is_configured()
+            || self.configured_delay(container) >= Some(least)
             || self.is_told_by_config_map(container, least)
     }
 

@@ -6,6 +6,7 @@ use std::time::Duration;
 use crate::cluster::platform::habits::{is_helper, is_server, outlives};
 use crate::cluster::platform::image::{is_proxy, is_sidecar};
 use crate::cluster::platform::mounted::file_at;
+use crate::cluster::platform::workers::only_fetches;
 use crate::cluster::{Cluster, ContainerRef, DeafProgram, Feature, WorkloadRef};
 use crate::finding::{Event, Phase, Timeline};
 use crate::hook::{self, Handler, Hook, Ineffective, Surroundings, Variable};
@@ -88,7 +89,10 @@ impl Cluster<'_> {
         let signal = takes.min(grace_end);
         let kill = grace_end.max(signal + least);
         let event = |phase, from, to, note: String| Event { phase, from, to, note };
-        let mut events = vec![event(Phase::EndpointRemoval, 0.0, Some(removal), requests.to_owned())];
+        let mut events = Vec::new();
+        if !only_fetches(container) || self.is_exposed(container) {
+            events.push(event(Phase::EndpointRemoval, 0.0, Some(removal), requests.to_owned()));
+        }
         if let Some(hook) = hook {
             let known = hook.duration.upper.is_some_and(|upper| upper == hook.duration.lower);
             events.push(event(Phase::PreStop, 0.0, known.then_some(takes), hook.description.clone()));

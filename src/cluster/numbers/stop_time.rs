@@ -7,7 +7,7 @@ mod start;
 
 use std::time::Duration;
 
-use self::programs::{PROGRAMS, Setting};
+use self::programs::PROGRAMS;
 use self::reader::{Reader, Written};
 use self::start::Start;
 use super::own_delay::own_delays;
@@ -55,15 +55,17 @@ impl Cluster<'_> {
         let finishes = PROGRAMS.iter().find_map(|program| {
             let reader = Reader::new(program, &start, &files)?;
             let Written { text, place, elsewhere } = reader.read(&program.time)?;
-            let delay = program.delay.as_ref().and_then(|delay| program.duration(&reader.read(delay)?.text));
-            let time =
-                program.duration(&text)?.checked_add(delay.unwrap_or_default()).filter(|time| *time < LONGEST)?;
+            // What `envFrom` brings is often meant for the application next to it.
+            if elsewhere && container.env_from && files.is_empty() && is_sidecar(container.container) {
+                return None;
+            }
+            let time = program
+                .duration(&text)?
+                .checked_add(reader.delay().unwrap_or_default())
+                .filter(|time| *time < LONGEST)?;
             let by_hook = |word: &String| self.hook_words(container).iter().any(|said| said.contains(word.as_str()));
-            let holds = |setting: &Setting| {
-                let both = reader.read(setting).zip(setting.is.as_ref());
-                both.is_some_and(|(written, value)| written.text.eq_ignore_ascii_case(value))
-            };
-            let waits = program.hook.as_ref().is_none_or(by_hook) && !program.unless.as_ref().is_some_and(holds);
+            let waits = program.hook.as_ref().is_none_or(by_hook)
+                && !program.unless.as_ref().is_some_and(|it| reader.holds(it));
             let from_hook = program.hook.is_some();
             waits.then_some(StopTime { program: &program.name, time, place, elsewhere, from_hook, serves_on: false })
         });
@@ -85,6 +87,16 @@ impl Cluster<'_> {
             let program = "the program";
             counts.then_some(StopTime { program, time, place, elsewhere: false, from_hook: false, serves_on: true })
         })
+    }
+
+    /// For how long a container's program serves on after the stop signal, as its files or Java's properties say.
+    pub(super) fn configured_delay(&self, container: ContainerRef<'_>) -> Option<Duration> {
+        let files = self.mounted_files(container);
+        let mut texts = container.env.iter().filter_map(|it| it.value.as_deref()).chain(container.words().flatten());
+        let may_say =
+            files.iter().any(|file| file.text.value.contains("delay")) || texts.any(|it| it.contains(".delay"));
+        let start = may_say.then(|| Start::new(self, container))?;
+        PROGRAMS.iter().filter(|it| it.delay.is_some()).find_map(|it| Reader::new(it, &start, &files)?.delay())
     }
 
     /// When the pod of a container may be gone at the earliest, if its program takes all the time that it may take.

@@ -67,15 +67,19 @@ impl Cluster<'_> {
     /// How long the mesh's proxy beside a workload's containers goes on serving; `None` when there is none, it is a
     /// native sidecar and so ends after them, it waits for the last connection, or that is not known.
     pub fn proxy_drain(&self, workload: WorkloadRef<'_>) -> Option<ProxyDrain> {
-        let template = self.template_of(workload)?;
+        self.proxy_drains(workload).next()
+    }
+
+    /// The same for each of them: Dapr's sidecar may run beside a mesh's.
+    pub fn proxy_drains(&self, workload: WorkloadRef<'_>) -> impl Iterator<Item = ProxyDrain> + use<> {
         let by_hand = self
             .containers(workload)
             .any(|container| matches!(container.name(), "istio-proxy" | "linkerd-proxy") && self.has_hook(container));
-        if by_hand || !workload.is_long_running() || template.annotations.incomplete {
-            return None;
-        }
-        let drain = self.istio(template, workload).or_else(|| self.linkerd(template, workload));
-        drain.or_else(|| dapr(template, workload))
+        let pods = self
+            .template_of(workload)
+            .filter(|it| !by_hand && workload.is_long_running() && !it.annotations.incomplete);
+        let of_mesh = pods.and_then(|pods| self.istio(pods, workload).or_else(|| self.linkerd(pods, workload)));
+        of_mesh.into_iter().chain(pods.and_then(|pods| dapr(pods, workload)))
     }
 
     /// What to write so that a mesh's proxy outlives a container's delay. Istio's annotation may hold other settings, too.
@@ -105,13 +109,14 @@ impl Cluster<'_> {
         }
     }
 
-    /// For how long Dapr's sidecar lets the requests of a workload finish, where its pods say so.
+    /// For how long Dapr's sidecar waits, and then lets the requests of a workload finish, where its pods say so.
     /// Source: <https://docs.dapr.io/reference/api/shutdown_api/>
     pub fn stop_time_of_dapr(&self, workload: WorkloadRef<'_>) -> Option<(u32, Span)> {
         let annotations = &self.template_of(workload)?.annotations;
         annotations.value("dapr.io/enabled").filter(|value| *value == "true")?;
         let told = annotations.get("dapr.io/graceful-shutdown-seconds")?;
-        Some((told.value.known()?.parse().ok()?, told.place()))
+        let blocks = annotations.value(DAPR_BLOCK).and_then(go_duration).unwrap_or_default();
+        Some((u32::try_from(blocks.as_secs()).ok()?.checked_add(told.value.known()?.parse().ok()?)?, told.place()))
     }
 
     /// For how long Istio's proxy drains behind a hook of its own, where its pods say so.
@@ -125,7 +130,7 @@ impl Cluster<'_> {
     /// A repair that makes a container wait, and with it Dapr's sidecar. What other proxies do depends on their version.
     pub(in crate::cluster) fn with_proxy(&self, repair: Repair, workload: WorkloadRef<'_>, delay: i64) -> Repair {
         let time = Duration::from_secs(delay.unsigned_abs());
-        let Some(drain) = self.proxy_drain(workload).filter(|drain| drain.serves < time) else { return repair };
+        let Some(drain) = self.proxy_drains(workload).filter(|drain| drain.serves < time).last() else { return repair };
         let repair = repair.risky_if(true);
         let annotations = self.template_of(workload).and_then(|template| template.annotations.block.as_ref());
         let Some(annotations) = annotations.filter(|_| drain.mesh == Mesh::Dapr) else { return repair };
@@ -135,17 +140,16 @@ impl Cluster<'_> {
     /// What to write to delay the stop signal of a container, and that of the mesh's proxy beside it, which would be gone before
     /// the delay is over.
     pub fn delay_advice_with_proxy(&self, container: ContainerRef<'_>) -> String {
-        let advice = self.delay_advice(container);
         let delay = self.due_delay(container);
-        let drain = self.proxy_drain(container.workload);
-        let Some(drain) = drain.filter(|drain| drain.serves < Duration::from_secs(delay.unsigned_abs())) else {
-            return advice;
-        };
-        let more = self.drain_advice(container.workload, drain.mesh, delay);
-        match drain.until {
-            Some(version) => format!("{advice}, and before {} {version} {more}", drain.mesh.name()),
-            None => format!("{advice}, and {more}"),
-        }
+        let short =
+            self.proxy_drains(container.workload).filter(|it| it.serves < Duration::from_secs(delay.unsigned_abs()));
+        short.fold(self.delay_advice(container), |advice, drain| {
+            let more = self.drain_advice(container.workload, drain.mesh, delay);
+            match drain.until {
+                Some(version) => format!("{advice}, and before {} {version} {more}", drain.mesh.name()),
+                None => format!("{advice}, and {more}"),
+            }
+        })
     }
 
     /// The regular container that serves on the longest, but for the proxies themselves.
@@ -165,19 +169,24 @@ impl Cluster<'_> {
         let annotations = &template.annotations;
         let asked = |labels: &Labels, key, value| labels.value(key).is_some_and(|known| known == value);
         let inject = "sidecar.istio.io/inject";
-        let is_gateway = self.containers(workload).any(|container| container.name() == "istio-proxy");
+        let proxy = self.containers(workload).find(|container| container.name() == "istio-proxy");
+        let is_written = proxy.is_some_and(|it| it.container.image().is_some_and(|image| image != "auto"));
+        // Beside an application, `image: auto` only adds to the sidecar that is injected.
+        let is_gateway = is_written
+            || proxy.is_some()
+                && (self.containers(workload).count() == 1
+                    || annotations.value("inject.istio.io/templates").is_some_and(|it| it.contains("gateway")));
+        let above = workload.object.namespace().and_then(|name| self.namespace_near(name, workload.object));
+        let of_namespace = |key| above?.metadata.labels.value(key);
         // That counts before whatever a pod asks for.
-        let is_switched_off = || {
-            let above = workload.object.namespace().and_then(|name| self.namespace_near(name, workload.object));
-            !is_gateway && above.is_some_and(|it| asked(&it.metadata.labels, "istio-injection", "disabled"))
-        };
-        let refused =
-            asked(annotations, inject, "false") || asked(&template.labels, inject, "false") || is_switched_off();
+        let is_switched_off = !is_gateway && of_namespace("istio-injection") == Some("disabled");
+        let refused = !is_written && (asked(annotations, inject, "false") || asked(&template.labels, inject, "false"))
+            || is_switched_off;
         if refused || asked(annotations, "sidecar.istio.io/nativeSidecar", "true") {
             return None;
         }
         let is_regular = asked(annotations, "sidecar.istio.io/nativeSidecar", "false");
-        let version = istio_version(template);
+        let version = istio_version(template, of_namespace("istio.io/rev"));
         let may_be_native = self.kubernetes() >= ISTIO_NATIVE && !is_regular && version.is_none_or(|minor| minor >= 27);
         if may_be_native && version.is_some() && !is_gateway {
             return None;
@@ -202,6 +211,8 @@ impl Cluster<'_> {
             labels.get(inject).filter(|label| label.value.known().is_some_and(|value| value == "true"))
         });
         let asks = asks.or_else(|| template.labels.get("istio.io/rev").filter(|_| !is_gateway));
+        let is_for_all = of_namespace("istio-injection") == Some("enabled");
+        let asks = asks.or_else(|| annotations.get("sidecar.istio.io/nativeSidecar").filter(|_| is_for_all));
         let unread = unread(workload, ISTIO_CONFIG, &["terminationDrainDuration", "EXIT_ON_ZERO_ACTIVE_CONNECTIONS"]);
         let place = unread.or_else(|| asks.filter(|_| !may_be_native)?.value.place())?;
         Some(ProxyDrain {
@@ -265,9 +276,10 @@ impl ProxyDrain {
 }
 
 /// The minor version of the Istio that pods ask for, by the image of their proxy or by a revision such as `1-24-2`.
-fn istio_version(template: &PodTemplate) -> Option<u32> {
+fn istio_version(template: &PodTemplate, of_namespace: Option<&str>) -> Option<u32> {
     let tag = template.annotations.value("sidecar.istio.io/proxyImage").and_then(|image| image.rsplit(':').next());
-    let mut parts = tag.or_else(|| template.labels.value("istio.io/rev")).unwrap_or("").split(['.', '-']);
+    let mut parts =
+        tag.or(of_namespace).or_else(|| template.labels.value("istio.io/rev")).unwrap_or("").split(['.', '-']);
     parts.next().filter(|major| *major == "1").and(parts.next())?.parse().ok()
 }
 

@@ -40,15 +40,21 @@ impl ServicePort {
 
 impl Cluster<'_> {
     /// The ports of a Service that clients ask. The only one behind a route may be called after its application, which is
-    /// about monitoring itself.
+    /// about monitoring itself, or as Loki calls it.
     pub(in crate::cluster) fn client_ports<'c>(
         &self,
         service: Of<'c, Service>,
     ) -> impl Iterator<Item = &'c ServicePort> + use<'c> {
         const APPLICATIONS: &[&str] = &["monitoring", "prometheus", "telemetry"];
+        let is_of_application = |name: &String| {
+            APPLICATIONS.contains(&name.trim_start_matches("http-"))
+                || name == "http-metrics"
+                || name == service.object.name()
+        };
         let routed = service.body.ports.first().filter(|port| {
             service.ports.len() == 1
-                && port.name.known().is_some_and(|name| APPLICATIONS.contains(&name.trim_start_matches("http-")))
+                && service.traffic_ports().next().is_none()
+                && port.name.known().is_none_or(is_of_application)
                 && self.routes_of(service).any(|route| !route.has_metrics)
         });
         service.body.traffic_ports().chain(routed)

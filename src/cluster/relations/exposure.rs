@@ -186,15 +186,23 @@ impl Cluster<'_> {
             && self.services_of(container.workload).any(|service| self.is_target(container, service))
     }
 
-    /// Whether a container may be reached by clients whose Service is not among the manifests: no Service at all selects
-    /// its pods, and it listens on a port. The members of a StatefulSet often only talk to one another.
+    /// Whether a container may be reached by clients whose Service is not among the manifests: it listens on a port, and
+    /// no Service selects its pods but those for insiders at other ports. The members of a StatefulSet often only talk to one
+    /// another.
     pub fn may_be_exposed(&self, container: ContainerRef<'_>) -> bool {
         let workload = container.workload;
+        let is_aside = |service: Of<'_, Service>, own: &ContainerPort| {
+            let is_other = |port: &ServicePort| port.target_port().is_some_and(|target| !is_port(own, &target));
+            !self.carries_traffic(service) && !service.ports.is_empty() && service.ports.iter().all(is_other)
+        };
         workload.is_long_running()
             && !workload.is_stateful()
             && workload.kind != WorkloadKind::Pod
-            && self.services_of(workload).next().is_none()
-            && container.ports.iter().any(|port| is_for_work(port) && !self.is_taken(container, port))
+            && container.ports.iter().any(|port| {
+                is_for_work(port)
+                    && self.services_of(workload).all(|it| is_aside(it, port))
+                    && !self.is_taken(container, port)
+            })
     }
 
     /// Whether all that clients call of a workload are its admission webhooks, which the API server may do without.

@@ -32,6 +32,9 @@ pub enum Strangeness {
 /// Among how many workloads behind a Service the server of a worker is looked for.
 const FEW: usize = 8;
 
+/// The labels that say which part of an application pods are.
+const OF_ROLES: &[&str] = &["app.kubernetes.io/component", "component", "role", "tier"];
+
 impl Cluster<'_> {
     /// The first workload behind a Service that is a Job, another one's worker or another application, or declares other
     /// ports than the one that the Service sends traffic to, while another one has it.
@@ -54,7 +57,10 @@ impl Cluster<'_> {
                 let mut containers = self.containers(workload).chain(self.native_sidecars(workload));
                 containers.any(|container| declares(container, port))
             };
-            let answers = |workload: &&WorkloadRef<'c>| workload.is_long_running() && has(**workload);
+            let answers = |workload: &&WorkloadRef<'c>| {
+                let is_probed = || self.containers(**workload).any(|it| probes(it, &target));
+                workload.is_long_running() && (has(**workload) || matches!(target, PortRef::Number(_)) && is_probed())
+            };
             let is_rival =
                 |it: &&WorkloadRef<'c>| answers(it) && answers(&&first) && self.is_rival(**it, first, service);
             if let Some(&workload) = workloads.iter().take(FEW).skip(1).find(is_rival) {
@@ -96,7 +102,6 @@ impl Cluster<'_> {
     /// Whether a workload behind the Service of another one is an application of its own: it has another image, a Service
     /// that is called after it, and neither the name nor a label of another version.
     pub fn is_rival(&self, workload: WorkloadRef<'_>, meant: WorkloadRef<'_>, service: Of<'_, Service>) -> bool {
-        const OF_ROLES: &[&str] = &["app.kubernetes.io/component", "component", "role", "tier"];
         const OF_VERSIONS: &[&str] =
             &["arm", "beta", "blue", "canary", "green", "legacy", "new", "next", "old", "preview", "stable"];
         let is_version = |word: &str| OF_VERSIONS.contains(&word) || word.contains(|it: char| it.is_ascii_digit());
@@ -144,7 +149,9 @@ impl Cluster<'_> {
         }
         let is_called_so = |it: WorkloadRef<'_>| is_called_a_worker(it.object.name());
         let shows_nothing = own.iter().all(|it| it.ports.is_empty() && it.probes().next().is_none());
-        let first = self.containers(workload).next().filter(|it| is_called_so(workload) && it.words().next().is_some());
+        let mut roles = OF_ROLES.iter().filter_map(|key| self.template_of(workload)?.labels.value(key));
+        let is_one = is_called_so(workload) || shows_nothing && roles.any(is_called_a_worker);
+        let first = self.containers(workload).next().filter(|it| is_one && it.words().next().is_some());
         if !shows_nothing && first.is_none() {
             return false;
         }
@@ -174,8 +181,8 @@ impl Cluster<'_> {
                 .any(|key| part(workload, key).zip(part(server, key)).is_some_and(|(own, theirs)| own != theirs))
     }
 
-    /// Whether a workload behind a Service is the worker of another one there, or has none of the ports that the Service sends
-    /// traffic to, while another one does.
+    /// Whether a workload behind a Service is the worker or a rival of another one there, or has none of the ports that the
+    /// Service sends traffic to, while another one does.
     pub(super) fn is_strange_to(&self, workload: WorkloadRef<'_>, service: Of<'_, Service>) -> bool {
         let answers = |workload: WorkloadRef<'_>| {
             self.client_ports(service).any(|port| {
@@ -190,10 +197,11 @@ impl Cluster<'_> {
         let serves = |other: &WorkloadRef<'_>| other.is_long_running() && answers(*other);
         others().next().is_some()
             && (!answers(workload) && self.declares_ports(workload) && others().any(|other| serves(&other))
+                || others().take(FEW).any(|other| self.is_rival(workload, other, service) && serves(&other))
                 || self.works_for(workload, others().take(FEW).filter(serves)))
     }
 
-    /// A label that all workloads behind a Service have but for a stranger, and that one of them is selected by.
+    /// A label that all workloads behind a Service have but for a stranger, Jobs and workers, and that one of them is selected by.
     pub fn label_against<'c>(&self, service: Of<'c, Service>, stranger: &Stranger<'c>) -> Option<(&'c str, &'c str)> {
         let rightful = stranger.rightful;
         let own = &rightful.body.selector.as_ref()?.labels;
@@ -202,7 +210,13 @@ impl Cluster<'_> {
             let has =
                 |workload| self.template_of(workload).and_then(|pods| pods.labels.value(&label.key)) == Some(value);
             let mut workloads = self.workloads_of_service(service);
-            let parts = workloads.all(|workload| has(workload) != (workload.id == stranger.workload.id))
+            let may_go = |it: WorkloadRef<'_>| {
+                it.id == stranger.workload.id
+                    || it.is_job()
+                    || it.id != rightful.id && self.containers(it).all(only_fetches)
+            };
+            let parts = !has(stranger.workload)
+                && workloads.all(|workload| has(workload) || may_go(workload))
                 && self.release_labels_of_workload(rightful).all(|release| release.key != label.key);
             parts.then_some((label.key.as_str(), value))
         })

@@ -118,11 +118,14 @@ impl Cluster<'_> {
                     // Nobody makes the same slip in its name.
                     let is_slip = actual.as_ref().is_some_and(|actual| {
                         is_misspelled(wanted, actual) || is_slip_for(service.object, wanted, actual)
-                    }) && service.object.name() != wanted
+                    }) && without_kind(service.object.name()) != without_kind(wanted)
                         || named_by.is_some();
                     // No operator makes pods for a word that the Service's own name spells otherwise.
                     let is_sure = is_slip && actual.as_ref().is_some_and(|it| is_slip_for(service.object, wanted, it));
-                    is_sure || same_name && similar || (alone || is_slip) && (same_name || similar && !made_by_operator)
+                    let is_for_it = same_name
+                        || service.object.name() != wanted
+                            && is_other_way(service.object.name(), workload.object.name());
+                    is_sure || is_for_it && similar || (alone || is_slip) && (same_name || similar && !made_by_operator)
                 }
             }
         })
@@ -297,6 +300,19 @@ pub(super) fn resembles(a: &str, b: &str) -> bool {
     };
     let slip = a.len().min(b.len()) >= SHORTEST && strsim::osa_distance(a, b) <= FURTHEST && !are_siblings(a, b);
     without_digits(a) != without_digits(b) && (slip || part(a, b) || part(b, a))
+}
+
+/// A name without a first or last word that only says of which kind its object is.
+pub(super) fn without_kind(name: &str) -> &str {
+    const KINDS: &[&str] = &["budget", "deploy", "deployment", "pdb", "service", "statefulset", "sts", "svc"];
+    let name = name.rsplit_once('-').filter(|(_, last)| KINDS.contains(last)).map_or(name, |(rest, _)| rest);
+    name.split_once('-').filter(|(first, _)| KINDS.contains(first)).map_or(name, |(_, rest)| rest)
+}
+
+/// Whether a Service is called as one more way to a workload: `shop-public`.
+fn is_other_way(service: &str, workload: &str) -> bool {
+    const WAYS: &[&str] = &["external", "internal", "lb", "nodeport", "public"];
+    service.rsplit_once('-').is_some_and(|(name, way)| name == workload && WAYS.contains(&way))
 }
 
 /// Whether an object asks for a short word with a slip in it, and is called after the word without.

@@ -118,7 +118,8 @@ impl Cluster<'_> {
         let number = |port: &ServicePort| port.port.known().copied();
         let for_clients = ["http", "web", "grpc", "api", "tcp", "app"].iter().any(|word| name.starts_with(word))
             || number(port).is_some_and(|number| USUAL.contains(&number));
-        if for_clients {
+        let is_way_in = || service.has_balancer() || self.routes_of(service).any(|route| !route.has_metrics);
+        if for_clients || service.ports.len() == 1 && is_way_in() && !self.is_called_for_metrics(service) {
             return false;
         }
         let annotations = &service.object.metadata.annotations;
@@ -129,17 +130,26 @@ impl Cluster<'_> {
         by_annotation
             || !name.is_empty()
                 && self.monitors_of(service).any(|monitor| monitor.ports.iter().any(|port| port == name))
-            || self.leads_to_metrics(service, port)
+            || self.leads_to_insiders(service, port)
     }
 
-    /// Whether the pods call a port after metrics alone, and no client is in sight. Loki serves all on `http-metrics`.
-    fn leads_to_metrics(&self, service: Of<'_, Service>, port: &ServicePort) -> bool {
-        let containers = self.workloads_of_service(service).take(1).flat_map(|workload| self.containers(workload));
-        let mut names = containers.flat_map(|it| declared(it, port)).map(|it| it.name.known()).peekable();
-        names.peek().is_some()
-            && names.all(|name| name.is_some_and(|name| name == "metrics" || name == "prometheus"))
-            && self.is_inside(service)
-            && !self.is_called(service)
+    /// Whether a port leads to one that the pods have for insiders, and no client is in sight: by its name, or as it is
+    /// scraped and has an exporter's number. Loki serves all on `http-metrics`.
+    fn leads_to_insiders(&self, service: Of<'_, Service>, port: &ServicePort) -> bool {
+        const NAMES: &[&str] = &["gossip", "health", "healthz", "memberlist", "metrics", "pprof", "prometheus"];
+        let Some(workload) = self.workloads_of_service(service).next() else { return false };
+        let mut names =
+            self.containers(workload).flat_map(|it| declared(it, port)).map(|it| it.name.known()).peekable();
+        let is_named = names.peek().is_some() && names.all(|name| name.is_some_and(|it| NAMES.contains(&it.as_str())));
+        let is_exported = || {
+            let Some(PortRef::Number(number @ (2112 | 9101..=9199 | 9404 | 9464))) = port.target_port() else {
+                return false;
+            };
+            let annotated = self.template_of(workload).and_then(|pods| pods.annotations.value("prometheus.io/port"));
+            annotated.is_some_and(|it| it.parse() == Ok(number))
+                || self.monitors_of(service).any(|monitor| monitor.targets.contains(&PortRef::Number(number)))
+        };
+        (is_named || is_exported()) && self.is_inside(service) && !self.is_called(service)
     }
 
     /// The ServiceMonitors near a Service that select it.

@@ -1,6 +1,7 @@
 //! What may be in templates that nobody has rendered, and which other pods a selector may get that no manifest shows.
 
 use super::missed_target::is_to_be_replaced;
+use super::near_miss::without_kind;
 use super::select::{Match, matches};
 use crate::cluster::platform::flagger::PRIMARY;
 use crate::cluster::platform::run_time::may_come_later;
@@ -63,16 +64,27 @@ impl Cluster<'_> {
 
     /// Whether a template near a workload may be a budget for its pods.
     pub fn may_be_guarded_later(&self, workload: WorkloadRef<'_>) -> bool {
-        let own = workload.object.name();
-        self.unread_near(workload.object, &["PodDisruptionBudget"]).any(|unread| {
-            let name = unread.name();
+        let own = without_kind(workload.object.name());
+        self.unread_budgets(workload).any(|unread| {
+            let name = without_kind(unread.name());
             if name.is_empty() { self.may_be_for(unread, workload.object) } else { name.starts_with(own) }
         })
     }
 
     /// Whether a template near a workload makes a budget, for whichever pods.
     pub(in crate::cluster) fn has_unread_budget(&self, workload: WorkloadRef<'_>) -> bool {
-        self.unread_near(workload.object, &["PodDisruptionBudget"]).any(|unread| unread.name().is_empty())
+        self.unread_budgets(workload).next().is_some()
+    }
+
+    /// The templates of budgets near a workload, but for those of another namespace, or with another workload's name.
+    fn unread_budgets<'c>(&'c self, workload: WorkloadRef<'c>) -> impl Iterator<Item = &'c Object> {
+        let own = workload.object;
+        self.unread_near(own, &["PodDisruptionBudget"]).filter(move |unread| {
+            let name = without_kind(unread.name());
+            let is_for_another =
+                !name.is_empty() && name != without_kind(own.name()) && self.workloads_named(name).next().is_some();
+            !is_for_another && unread.namespace().zip(own.namespace()).is_none_or(|(its, own)| its == own)
+        })
     }
 
     /// Whether an autoscaler in a workload's folder may be for it, of which nobody can tell yet: it is a template, or one of the

@@ -102,10 +102,12 @@ impl File {
         let spanned = |value: &str| Spanned { value: value.to_owned(), span, key: span };
         let name =
             name.map_or(Field::Unknown(Spanned { value: (), span, key: span }), |name| Field::Set(spanned(name)));
+        let namespace =
+            classify::of_metadata(document, "namespace:").map_or(Field::Absent, |it| Field::Set(spanned(it)));
         self.objects.push(Object {
             api_version: spanned(""),
             kind: spanned(kind),
-            metadata: Metadata { name, ..Metadata::default() },
+            metadata: Metadata { name, namespace, ..Metadata::default() },
             misnamed: None,
             body: Body::Other,
             span,

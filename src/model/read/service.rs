@@ -217,10 +217,12 @@ pub(super) fn volume(object: &Fields<'_, '_>) -> PersistentVolume {
 
 pub(super) fn service_monitor(object: &Fields<'_, '_>) -> ServiceMonitor {
     let Some(spec) = object.fields("spec", &CUSTOM) else {
-        return ServiceMonitor { selector: None, ports: Vec::new() };
+        return ServiceMonitor { selector: None, ports: Vec::new(), targets: Vec::new() };
     };
-    let ports = spec.each("endpoints", &CUSTOM).iter().filter_map(|end| end.text("port").known().cloned()).collect();
-    ServiceMonitor { selector: selector(&spec, "selector"), ports }
+    let endpoints = spec.each("endpoints", &CUSTOM);
+    let ports = endpoints.iter().filter_map(|end| end.text("port").known().cloned()).collect();
+    let targets = endpoints.iter().filter_map(|end| end.port("targetPort").known().cloned()).collect();
+    ServiceMonitor { selector: selector(&spec, "selector"), ports, targets }
 }
 
 pub(super) fn api_service(object: &Fields<'_, '_>) -> ApiService {

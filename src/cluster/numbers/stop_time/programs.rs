@@ -21,6 +21,7 @@ pub(super) struct Program {
     pub(super) runtime: Option<String>,
     pub(super) time: Setting,
     pub(super) delay: Option<Setting>,
+    pub(super) no_delay: Option<Setting>,
     pub(super) unless: Option<Setting>,
     pub(super) profile: Option<Setting>,
     pub(super) profile_key: Option<String>,

@@ -1,6 +1,7 @@
 //! What a program reads for a setting: of all that is written, what it looks at and prefers.
 
 use std::cell::OnceCell;
+use std::time::Duration;
 
 use super::files::{self, Entries};
 use super::programs::{Program, Setting, Spelling};
@@ -47,6 +48,19 @@ impl<'r> Reader<'r> {
     pub(super) fn read(&self, setting: &Setting) -> Option<Written> {
         let written = self.given(setting).or_else(|| self.in_files(setting))?;
         Some(Written { text: self.filled(&written.text).unwrap_or_default().to_owned(), ..written })
+    }
+
+    /// Whether a setting has the value that matters.
+    pub(super) fn holds(&self, setting: &Setting) -> bool {
+        self.read(setting)
+            .zip(setting.is.as_ref())
+            .is_some_and(|(written, value)| written.text.eq_ignore_ascii_case(value))
+    }
+
+    /// For how long the program serves on before it begins to stop.
+    pub(super) fn delay(&self) -> Option<Duration> {
+        let delay = self.program.duration(&self.read(self.program.delay.as_ref()?)?.text)?;
+        self.program.no_delay.as_ref().is_none_or(|it| !self.holds(it)).then_some(delay)
     }
 
     /// What the command or a variable says.

@@ -80,8 +80,9 @@ impl<'c> Start<'c> {
             }
         }
         let known = |name: &str| RUNTIMES.iter().find(|(_, names)| names.contains(&name)).map(|(runtime, _)| *runtime);
-        let names = image.into_iter().chain(start.words.iter().map(|(word, _)| last_part(word)));
-        start.runtime = names.into_iter().find_map(known);
+        // A script may wait for a host that is called `postgres` first.
+        let named = start.words.iter().filter_map(|(word, _)| known(last_part(word)));
+        start.runtime = image.and_then(known).or_else(|| named.min_by_key(|runtime| *runtime == "other"));
         start
     }
 
@@ -154,7 +155,8 @@ impl<'c> Start<'c> {
             }
             for command in commands() {
                 // Java hands on what stands behind the archive, and takes no property from it.
-                let jar = command.iter().position(|(word, _)| word == "-jar").unwrap_or(command.len());
+                let mut rest = command.iter().enumerate().skip_while(|(_, (word, _))| word != "-jar");
+                let jar = rest.find(|(_, (word, _))| !word.starts_with('-')).map_or(command.len(), |(at, _)| at);
                 let read = command.iter().enumerate().filter(|(at, (word, _))| *at < jar || !word.starts_with("-D"));
                 words.extend(read.map(|(_, word)| borrowed(word)));
             }
@@ -174,8 +176,9 @@ impl<'c> Start<'c> {
 
     /// Whether the image's own command is given something that only one program takes.
     fn shows(&self, program: &Program) -> bool {
-        let is_own =
-            self.container.command.is_none() && self.words.first().is_none_or(|(word, _)| word.starts_with('-'));
+        // No program is called `main:app`.
+        let is_own = self.container.command.is_none()
+            && self.words.first().is_none_or(|(word, _)| word.starts_with('-') || word.contains(':'));
         let is_given = |name: &String| {
             // What `envFrom` brings is often meant for others, too.
             self.words.iter().any(|(word, _)| word.split('=').next() == Some(name))
