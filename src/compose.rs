@@ -115,6 +115,11 @@ impl Open {
     pub(crate) fn adding(place: Span, needs: impl Into<String>) -> Self {
         Self { only_adds: true, ..Self::new(place, needs) }
     }
+
+    /// Whether it is values of a chart that a program works out, as in "Flux, for its variable `PODS`".
+    pub(crate) fn is_worked_out(&self) -> bool {
+        self.needs.contains(", for its ")
+    }
 }
 
 /// What an [`Offer`] adds that has the labels for selectors.

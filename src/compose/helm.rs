@@ -20,6 +20,7 @@ mod inserts;
 mod keys;
 mod marks;
 mod offers;
+mod patched;
 mod place;
 mod printed;
 mod recipe;
@@ -33,7 +34,8 @@ mod unprinted;
 mod values;
 mod writer;
 
-pub use self::amended::{FOLDERS_OF_VALUES, for_production, is_example, is_for_environment, patched_releases};
+pub use self::amended::{FOLDERS_OF_VALUES, for_production, is_example, is_for_environment};
+pub use self::patched::{Patch, patched_releases, patches_in};
 pub use absent::{leans_on, only_has_secrets};
 pub use alike::alike;
 pub use appsets::Repository;

@@ -8,6 +8,7 @@ mod fellows;
 mod fitting;
 mod help;
 mod merge;
+mod released;
 mod several;
 mod shared;
 mod switches;
@@ -218,6 +219,12 @@ impl Project<'_> {
                 self.tell_who_applies_built(finding, alike, locate::object_at(&first.file, finding.span));
             }
             if first.rendering.is_chart {
+                found.retain(|it| !alike.iter().any(|world| self.is_answered_beside(world, &project.cluster, it)));
+                for it in found.iter_mut().filter(|(_, finding)| finding.repair.is_some()) {
+                    if alike.iter().any(|world| self.is_fix_met_beside(world, &project.cluster, it)) {
+                        it.1.repair = None;
+                    }
+                }
                 // Of two equal keys Helm takes either.
                 let repeated = found.iter_mut().filter(|(rule, _)| rule.id == "duplicate-key");
                 let repeated = repeated.filter(|(_, finding)| finding.severity == Some(Severity::Warning));

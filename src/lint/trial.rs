@@ -2,11 +2,13 @@
 
 use std::collections::BTreeMap;
 
-use super::{File, read};
+use super::{File, Project, read};
+use crate::cluster::WorkloadRef;
 use crate::config::Settings;
 use crate::fix;
+use crate::join::in_turn;
 use crate::report::{Diagnostic, Report};
-use crate::source::{Source, SourceId, Sources};
+use crate::source::{Role, Source, SourceId, Sources};
 
 /// Checks files, some of which have other texts than before.
 pub(super) type Check<'c> = &'c dyn Fn(&[&File], &Settings) -> Vec<Diagnostic>;
@@ -32,6 +34,25 @@ pub(crate) fn try_fixes(report: &mut Report, files: &mut [File], settings: &Sett
     let sources = Sources::new(files.iter().map(|file| (file.id, &file.source)));
     fix::withdraw(&sources, &mut report.diagnostics, &report.silenced, &tried);
     exchange(report, files);
+}
+
+/// The names of the workloads in a text that may not get a fix which was made for others.
+pub(crate) struct Fragile {
+    /// Any change of their pods may cost data.
+    pub(crate) costly: Vec<String>,
+    /// An old pod that stays longer does harm.
+    pub(crate) hurried: Vec<String>,
+}
+
+impl Fragile {
+    pub(crate) fn of(text: &str) -> Self {
+        let file = read(SourceId(0), Source::new("rendering.yaml", text.as_bytes().to_vec(), Role::Focus));
+        let cluster = Project::new([&file], &in_turn).cluster;
+        let names = |is_so: &dyn Fn(WorkloadRef<'_>) -> bool| {
+            cluster.workloads().filter(|it| is_so(*it)).map(|it| it.object.name().to_owned()).collect()
+        };
+        Self { costly: names(&|it| cluster.has_costly_update(it)), hurried: names(&|it| cluster.minds_a_slow_stop(it)) }
+    }
 }
 
 fn with_text(file: &File, text: &str) -> File {

@@ -14,7 +14,7 @@ use rayon::iter::{IntoParallelIterator, ParallelIterator};
 use self::attempts::Before;
 use self::tasks::Task;
 use super::cache::{Cache, Ingredients};
-use super::given::Given;
+use super::given::{Given, Order};
 use super::kept;
 use super::outside::Outside;
 use super::run::Run;
@@ -22,8 +22,10 @@ use super::{Plan, Planned, Texts};
 use crate::cli::helm::{Helm, Refusal};
 use crate::cli::origins::CHART;
 use crate::compose::Rendering;
+use crate::compose::helm::patches_in;
 use crate::finding::{Edit, Fix};
 use crate::fix;
+use crate::model::may_meet_a_fix;
 use crate::repair::{Applicability, Repair};
 use crate::report::{Diagnostic, Report};
 use crate::source::{SourceId, Sources};
@@ -31,6 +33,7 @@ use crate::source::{SourceId, Sources};
 /// Why there is no fix.
 const UNPROVEN: &str = "no value or line of the chart would change just this";
 const UNRENDERED: &str = "the chart is applied with more than can be rendered here";
+const SHARED: &str = "another chart reads the same file";
 
 /// How often the renderings of a chart are made again for its repairs.
 const ATTEMPTS: usize = 16;
@@ -70,6 +73,13 @@ impl Plan {
         plan
     }
 
+    /// Whether a kustomization takes a rendering in, and has patches of its own that a fix may meet.
+    fn is_patched(&self, given: &Given) -> bool {
+        let Some(Order { file, .. }) = given.order.as_ref().filter(|_| given.part.is_some()) else { return false };
+        let recipe = self.texts.read(file).unwrap_or_default();
+        patches_in(&recipe, &|path| self.texts.beside(file, path)).iter().any(|patch| may_meet_a_fix(&patch.text))
+    }
+
     fn prove(&self, report: &mut Report, renderings: &[Rendering], helm: &Helm, thorough: bool) {
         let titles: Vec<String> =
             self.runs.iter().map(|planned| planned.given.title(&planned.layout, &self.here)).collect();
@@ -98,7 +108,7 @@ impl Plan {
                     };
                     let is_unrendered = || renderings.iter().any(|it| it.name == *title && is_short(it));
                     let Given { is_amended, is_untried, lacks, .. } = &run.given;
-                    *is_amended || *is_untried || !lacks.is_empty() || is_unrendered()
+                    *is_amended || *is_untried || !lacks.is_empty() || is_unrendered() || self.is_patched(&run.given)
                 });
             let attempts = if thorough { ATTEMPTS } else { (FEW / runs.len().max(1)).min(4) };
             let attempts = if is_open { 0 } else { attempts };
@@ -116,7 +126,10 @@ impl Plan {
             let diagnostics: Vec<&Diagnostic> =
                 findings.iter().filter_map(|index| report.diagnostics.get(*index)).collect();
             let why = if is_open { UNRENDERED } else { UNPROVEN };
-            let fixes = workshop.fixes(&diagnostics, cache.as_ref()).into_iter().map(|fix| fix.ok_or(why));
+            let fixes = workshop.fixes(&diagnostics, cache.as_ref()).into_iter().map(|fix| match fix {
+                Some(fix) if fix.edits.iter().any(|edit| workshop.reaches_other_chart(edit)) => Err(SHARED),
+                fix => fix.ok_or(why),
+            });
             findings.iter().copied().zip(fixes).collect::<Vec<_>>()
         };
         let fixes: Vec<(usize, Result<Fix, &str>)> = charts.into_par_iter().flat_map_iter(repair).collect();

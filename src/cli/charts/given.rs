@@ -165,9 +165,14 @@ pub(super) fn all<'f>(
                 }
                 continue;
             };
-            let patch = text.contains(OF_FLUX).then(|| patches.get(&release.name).or_else(|| patches.get("")));
-            if let Some(patch) = patch.flatten() {
-                release.amend(release.chart.place, &format!("Flux, for its values in `{patch}`"));
+            if let Some((kind, program)) = PATCHABLE.iter().find(|(kind, _)| text.contains(&format!("kind: {kind}"))) {
+                let patch =
+                    [&*release.name, ""].iter().find_map(|name| patches.get(&((*kind).to_owned(), (*name).to_owned())));
+                if is_among_patches(Path::new(file.source().location()), texts) {
+                    release.amend(release.chart.place, &format!("{program}, for its values in what this file patches"));
+                } else if let Some(patch) = patch {
+                    release.amend(release.chart.place, &format!("{program}, for its values in `{patch}`"));
+                }
             }
             // Most releases name no ConfigMap, and to find one costs a look at all files.
             let found = if release.from.is_empty() {
@@ -247,17 +252,19 @@ fn tops(file: &File) -> Vec<&Path> {
     tops
 }
 
-/// The kind by which Flux applies charts.
-const OF_FLUX: &str = "HelmRelease";
+/// The kinds by which charts are applied, each with who does it.
+const PATCHABLE: &[(&str, &str)] =
+    &[("HelmRelease", "Flux"), ("ApplicationSet", "Argo CD"), ("Application", "Argo CD")];
 
-/// By the name of one of these, a file that patches it.
-fn patches<'f>(files: impl Iterator<Item = &'f File>, texts: &Texts) -> HashMap<String, &'f str> {
+/// By the kind and the name of one of these, a file that patches it.
+fn patches<'f>(files: impl Iterator<Item = &'f File>, texts: &Texts) -> HashMap<(String, String), &'f str> {
     let mut patches = HashMap::default();
     for file in files.filter(|file| {
         file.orders_charts() || file.decides_what_is_built() || is_kustomization(file.source().location())
     }) {
-        let text = texts.read(Path::new(file.source().location())).ok().filter(|text| text.contains(OF_FLUX));
-        let names = text.iter().flat_map(|text| helm::patched_releases(text));
+        let location = Path::new(file.source().location());
+        let text = texts.read(location).ok().filter(|text| text.contains("HelmRelease") || text.contains("patches"));
+        let names = text.iter().flat_map(|text| helm::patched_releases(text, &|path| texts.beside(location, path)));
         patches.extend(names.map(|name| (name, file.source().path.as_str())));
     }
     patches
@@ -295,7 +302,9 @@ fn config_maps(
         let mut found: Vec<_> = found.collect();
         found.sort_by_key(|(near, ..)| *near);
         let nearest = found.pop();
-        if let Some((_, path, ..)) = found.iter().find(|(_, path, ..)| is_among_patches(path, texts)) {
+        if let Some((_, path, ..)) =
+            found.iter().find(|(_, path, _, text, _)| is_among_patches(path, texts) || text.contains("behavior:"))
+        {
             release.amend(from.place, &format!("Flux, for its values in `{}`", name_of(path)));
         }
         match nearest {
@@ -325,11 +334,8 @@ fn config_maps(
 /// Whether the kustomization beside a file has it among its patches.
 fn is_among_patches(file: &Path, texts: &Texts) -> bool {
     let has_it = |recipe: &str| {
-        let mut patches = recipe
-            .lines()
-            .skip_while(|line| !line.starts_with("patches"))
-            .take_while(|line| !line.starts_with("resources"));
-        patches.any(|line| line.contains(&name_of(file)))
+        let patches = helm::patches_in(recipe, &|_| Some(String::new()));
+        patches.iter().filter_map(|it| it.path.as_ref()).any(|path| file.with_file_name(path) == file)
     };
     FILE_NAMES.iter().any(|name| texts.read(&file.with_file_name(name)).is_ok_and(|recipe| has_it(&recipe)))
 }

@@ -40,6 +40,12 @@ impl Texts {
             .filter(move |(file, _)| file.starts_with(folder))
             .map(|(file, text)| (file.as_path(), text.as_str()))
     }
+
+    /// The text of a regular file that another one names by a relative path.
+    pub(super) fn beside(&self, file: &Path, path: &str) -> Option<String> {
+        let named = Some(file.with_file_name(path)).filter(|it| Path::new(path).is_relative() && it.is_file())?;
+        self.read(&named).ok().map(Cow::into_owned)
+    }
 }
 
 impl FromIterator<(PathBuf, String)> for Texts {

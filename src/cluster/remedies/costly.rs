@@ -18,12 +18,15 @@ const MAIL_SERVERS: &[&str] = &["exim", "exim4", "opensmtpd", "postfix"];
 impl Cluster<'_> {
     /// Whether a repair starts an update that deletes data with the old pod, or puts a second server on them.
     pub(crate) fn starts_costly_update(&self, repair: &Repair) -> bool {
-        repair.changes.iter().filter_map(|change| self.updated_by(change)).any(|workload| {
-            self.store_in_pod(workload).is_some()
-                || self.keeps_data_in_memory(workload)
-                || workload.is_long_running() && self.may_lose_files(workload)
-                || self.store_of(workload).is_some_and(|store| self.suffers_from_update(store))
-        })
+        repair.changes.iter().filter_map(|change| self.updated_by(change)).any(|it| self.has_costly_update(it))
+    }
+
+    /// Whether each update of a workload is such a one.
+    pub fn has_costly_update(&self, workload: WorkloadRef<'_>) -> bool {
+        self.store_in_pod(workload).is_some()
+            || self.keeps_data_in_memory(workload)
+            || workload.is_long_running() && self.may_lose_files(workload)
+            || self.store_of(workload).is_some_and(|store| self.suffers_from_update(store))
     }
 
     fn suffers_from_update(&self, store: Store<'_>) -> bool {

@@ -1,9 +1,6 @@
-//! What a chart may be applied with besides all that is rendered: files of values that nothing names, and patches for a
-//! release.
+//! What a chart may be applied with besides all that is rendered: files of values that nothing names, and variables.
 
-use super::releases::{at, str_of};
-use crate::source::SourceId;
-use crate::yaml::{self, Node};
+use serde_json::{Map, Value as Json};
 
 /// Parts of the keys that have a say in what rules look at, in small letters.
 const TELLING: &[&str] = &[
@@ -58,46 +55,17 @@ pub fn is_example(values: &str) -> bool {
 /// Where charts keep such files.
 pub const FOLDERS_OF_VALUES: &[&str] = &["values", "env", "envs", "environments"];
 
-/// The names of Flux's releases whose values a file patches in a way that may matter: by a release without a chart, or in a
-/// kustomization, its own or Flux's. An empty one stands for all.
-pub fn patched_releases(text: &str) -> Vec<String> {
-    let mut names = Vec::new();
-    for range in yaml::documents(text) {
-        let parsed = yaml::parse(SourceId(0), text, range);
-        let Some(root) = parsed.trees.first().map(yaml::Tree::root) else { continue };
-        let has_chart =
-            at(root, &["spec", "chart", "spec", "chart"]).or_else(|| at(root, &["spec", "chartRef"])).is_some();
-        if is_release(root)
-            && !has_chart
-            && at(root, &["spec", "values"]).is_some_and(|values| tells(&values.to_json()))
-        {
-            names.extend(at(root, &["metadata"]).and_then(|metadata| str_of(metadata, "name")).map(str::to_owned));
+/// The first of some values that another program has yet to fill in, where that may change what rules look at. `above` is
+/// the key that they are in.
+pub(super) fn unfilled<'v>(values: &'v Map<String, Json>, above: &str, mark: &str) -> Option<&'v str> {
+    values.iter().find_map(|(key, value)| match value {
+        Json::Object(inner) => unfilled(inner, key, mark),
+        Json::String(text) => {
+            let is_switch = ["create", "enabled", "type"].contains(&key.as_str()) && tells(above);
+            (text.contains(mark) && (tells(key) || is_switch)).then_some(text.as_str())
         }
-        let patches = at(root, &["patches"]).or_else(|| at(root, &["spec", "patches"]));
-        for item in patches.into_iter().flat_map(Node::items) {
-            let patch = str_of(item, "patch").unwrap_or("");
-            match at(item, &["target"]) {
-                Some(target)
-                    if is_release(target) && patch.split_once("values").is_some_and(|(_, values)| tells(values)) =>
-                {
-                    names.push(str_of(target, "name").unwrap_or("").to_owned());
-                }
-                Some(_) => {}
-                None => names.extend(patched_releases(patch)),
-            }
-        }
-    }
-    names
-}
-
-fn is_release(node: Node<'_>) -> bool {
-    str_of(node, "kind") == Some("HelmRelease")
-}
-
-/// The name of the first variable that Flux has yet to fill into some values, where that may change what rules look at.
-pub(super) fn substituted(values: &str) -> Option<&str> {
-    let mut lines = values.lines().filter_map(|line| line.split_once("${"));
-    lines.find(|(key, _)| tells(key) && !key.contains('#'))?.1.split([':', '}']).next()
+        _ => None,
+    })
 }
 
 /// Whether something that is written may change what rules look at.

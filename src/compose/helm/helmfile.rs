@@ -4,6 +4,7 @@ use std::borrow::Cow;
 
 use serde_json::Map;
 
+use super::amended::tells;
 use super::appsets;
 use super::releases::{Fill, Release, Start, blank, filled, str_of, way};
 use super::template::{Kind, pieces};
@@ -55,16 +56,17 @@ fn printed(written: &str, is_first: bool, is_alone: bool) -> String {
     }
 }
 
-/// `releases`, in each of the environments that the file names. `environments` has those of the documents before this one.
+/// `releases`, in each of the environments that the file names. `environments` has those of the documents before this one, and
+/// `written` is the file with its conditions.
 /// Source: helmfile `docs/index.md`, "Configuration" and "Environment".
-pub(super) fn releases(root: Node<'_>, environments: &mut Vec<String>) -> Vec<Release> {
+pub(super) fn releases(root: Node<'_>, written: &str, environments: &mut Vec<String>) -> Vec<Release> {
     let named = root.get("environments").into_iter().flat_map(|entry| entry.value.entries());
     environments.extend(named.map(|entry| entry.key.to_owned()));
     let mut found: Vec<Release> = Vec::new();
     for name in environments.iter().map(String::as_str).chain(environments.is_empty().then_some("default")) {
         let known = Map::from_iter([("Environment".to_owned(), serde_json::json!({ "Name": name }))]);
         let releases = root.get("releases").into_iter().flat_map(|entry| entry.value.items());
-        for release in releases.filter_map(|item| release(item, &|text| appsets::filled(text, &known))) {
+        for release in releases.filter_map(|item| release(item, written, &|text| appsets::filled(text, &known))) {
             if !found.contains(&release) {
                 found.push(release);
             }
@@ -73,7 +75,7 @@ pub(super) fn releases(root: Node<'_>, environments: &mut Vec<String>) -> Vec<Re
     found
 }
 
-fn release(item: Node<'_>, fill: Fill<'_>) -> Option<Release> {
+fn release(item: Node<'_>, written: &str, fill: Fill<'_>) -> Option<Release> {
     if item.get("installed").is_some_and(|entry| entry.value.value() == Value::Bool(false)) {
         return None;
     }
@@ -90,6 +92,18 @@ fn release(item: Node<'_>, fill: Fill<'_>) -> Option<Release> {
         release.lacks.push(Open::new(file.span(), "secrets that helmfile decrypts"));
     }
     item.get("set").into_iter().flat_map(|entry| entry.value.items()).for_each(|item| release.inline.set(item, fill));
+    release.note_expressions("helmfile");
+    for entry in item.entries() {
+        let text = written.get(entry.key_span.start as usize..entry.value.span().end as usize).unwrap_or("");
+        let conditional = ["{{ if", "{{- if"].iter().find_map(|it| Some(text.split_once(it)?.1));
+        if entry.key == "inherit" {
+            release.lacks.push(Open::new(entry.key_span, "helmfile, for its inherited values"));
+        } else if ["values", "set"].contains(&entry.key)
+            && conditional.is_some_and(|it| tells(it) || it.contains(".yaml"))
+        {
+            release.lacks.push(Open::new(entry.key_span, "helmfile, for its values under a condition"));
+        }
+    }
     Some(release)
 }
 

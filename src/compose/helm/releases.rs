@@ -96,6 +96,7 @@ pub fn orders_charts(api_version: &str, kind: &str) -> bool {
 /// The charts that a file says are applied. One whose folder only another program knows says so in what it lacks.
 pub fn releases(source: SourceId, location: &str, text: &str, repository: &Repository<'_>) -> Vec<Release> {
     let (mut found, mut environments) = (Vec::new(), Vec::new());
+    let written = text;
     let text = if is_helmfile(location) { &helmfile::as_yaml(text) } else { text };
     for range in yaml::documents(text) {
         for tree in &yaml::parse(source, text, range).trees {
@@ -106,7 +107,7 @@ pub fn releases(source: SourceId, location: &str, text: &str, repository: &Repos
                 continue;
             }
             match word("kind") {
-                "" if is_helmfile(location) => found.extend(helmfile::releases(root, &mut environments)),
+                "" if is_helmfile(location) => found.extend(helmfile::releases(root, written, &mut environments)),
                 kind if !orders_charts(word("apiVersion"), kind) => {}
                 "HelmRelease" => found.extend(of_flux(root)),
                 "ApplicationSet" => found.extend(of_set(root, repository)),
@@ -156,9 +157,16 @@ pub(super) fn of_argo(root: Node<'_>, fill: Fill<'_>) -> Vec<Release> {
         let object = helm.and_then(|helm| helm.get("valuesObject"));
         if let Some(values) = object.or_else(|| helm.and_then(|helm| helm.get("values"))) {
             release.inline.add(values.value, fill);
+            if release.inline.places.is_empty()
+                && amended::tells(values.value.text())
+                && values.value.text().contains("{{")
+            {
+                release.amend(values.key_span, "Argo CD, for its values with expressions");
+            }
         }
         let set = helm.and_then(|helm| helm.get("parameters")).into_iter().flat_map(|entry| entry.value.items());
         set.for_each(|item| release.inline.set(item, fill));
+        release.note_expressions("Argo CD");
         Some(release)
     };
     sources.filter_map(read).collect()
@@ -203,7 +211,8 @@ fn of_flux(root: Node<'_>) -> Option<Release> {
     }
     if let Some(values) = spec.get("values") {
         release.inline.add(values.value, &str::to_owned);
-        if let Some(name) = amended::substituted(values.value.text()) {
+        let unfilled = amended::unfilled(&release.inline.values, "", "${");
+        if let Some(name) = unfilled.and_then(|text| text.split_once("${")?.1.split([':', '}']).next()) {
             release.lacks.push(Open::new(values.key_span, format!("Flux, for its variable `{name}`")));
         }
     }
@@ -288,6 +297,13 @@ impl Release {
         self.is_amended = true;
     }
 
+    /// Notes that its values have an expression that matters, and that only some program can fill in.
+    pub(super) fn note_expressions(&mut self, program: &str) {
+        if amended::unfilled(&self.inline.values, "", "{{").is_some() {
+            self.lacks.push(Open::new(self.chart.place, format!("{program}, for its values with expressions")));
+        }
+    }
+
     /// Takes a file, unless only some program knows what it is called or what is in it.
     pub(super) fn file(&mut self, file: Way, program: &str) {
         let path = &file.path;
@@ -329,7 +345,7 @@ pub(super) fn str_of<'t>(node: Node<'t>, key: &str) -> Option<&'t str> {
     str_of_node(node.get(key)?.value)
 }
 
-fn str_of_node(node: Node<'_>) -> Option<&str> {
+pub(super) fn str_of_node(node: Node<'_>) -> Option<&str> {
     match node.value() {
         Value::Str(text) => Some(text),
         _ => None,

@@ -3,10 +3,8 @@
 use super::fellows::Fellows;
 use crate::cluster::Cluster;
 use crate::finding::Finding;
-use crate::lint::worlds::paths::folder_of;
 use crate::lint::worlds::world::World;
 use crate::lint::{File, Project};
-use crate::model::Object;
 use crate::source::SourceId;
 
 impl Project<'_> {
@@ -38,6 +36,10 @@ impl Project<'_> {
         } else if let Some(File { source, .. }) = loose() {
             finding.help = finding.help.take().map(|help| format!("{help}; not where `{}` is applied", source.path));
             finding.repair = None;
+        } else if let Some(chart) = alike.iter().find_map(|it| self.chart_of_budgets(it, built, subject, &releases(it)))
+        {
+            finding.help = finding.help.take().map(|help| format!("{help}; not where `{chart}` is installed"));
+            finding.repair = None;
         } else if let Some(other) = finding.repair.as_ref().and_then(|_| selected_too()) {
             let name = other.name();
             finding.help = finding.help.take().map(|help| format!("{help}; leave out those of `{name}` by a label"));
@@ -51,15 +53,5 @@ impl Project<'_> {
         let (who, source) = (self.worlds?.is_kept_from(id)?, &self.file(id)?.source);
         let is_by_hand = self.repositories.as_ref().is_some_and(|(all, _)| all.is_applied(source.location()));
         (!is_by_hand).then_some((who, &source.path))
-    }
-
-    /// What is written in the folders of the files that order a chart.
-    fn beside_orders<'s>(&'s self, world: &'s World) -> impl Iterator<Item = &'s Object> {
-        let folder = |file: &'s File| folder_of(file.source.location());
-        let orders = world.rendering.orders.iter().filter(|_| world.rendering.is_chart);
-        let folders = orders.filter_map(|id| self.file(*id)).map(folder);
-        folders
-            .flat_map(move |there| self.files().filter(move |file| folder(file) == there))
-            .flat_map(|file| &file.objects)
     }
 }

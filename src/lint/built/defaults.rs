@@ -1,15 +1,18 @@
 //! Where a project applies a chart with other values, the chart's own values alone are for nobody there.
 
-use foldhash::HashMap;
+use foldhash::{HashMap, HashSet};
 
 use super::Instance;
 use crate::cluster::{Purpose, is_for_users};
-use crate::compose::Rendering;
 use crate::compose::helm::is_recipe;
+use crate::compose::{Open, Rendering};
 use crate::finding::Severity;
 use crate::lint::File;
 use crate::lint::worlds::world::World;
 use crate::source::SourceId;
+
+/// Rules whose findings mostly go with another number of pods.
+const BY_PODS: &[&str] = &["pdb-blocks-eviction", "single-replica"];
 
 /// Makes infos of what is only found with these. Errors stay where somebody may still install it so.
 pub(super) fn settle<'f>(found: &mut [Instance], worlds: &[&World], file: impl Fn(SourceId) -> Option<&'f File>) {
@@ -22,9 +25,14 @@ pub(super) fn settle<'f>(found: &mut [Instance], worlds: &[&World], file: impl F
     }
     // Up to which severity findings are for nobody, by the names of the charts.
     let mut idle: HashMap<&str, Severity> = HashMap::default();
+    // Those whose numbers of pods may be nobody's.
+    let mut uncounted: HashSet<&str> = HashSet::default();
     for (recipe, all) in &by_recipe {
+        let is_partial = |it: &&Rendering| it.is_chart && it.open.iter().any(Open::is_worked_out);
+        uncounted.extend(all.iter().copied().filter(is_partial).map(|it| &*it.name));
         let Some(plain) = all.iter().find(|it| it.is_chart && values_of(&it.name).is_none()) else { continue };
         let is_own = plain.awaits_values && file(*recipe).is_some_and(|recipe| !recipe.is_published);
+        uncounted.extend((is_own && all.iter().any(is_partial)).then_some(&*plain.name));
         let is_applied =
             |it: &&Rendering| !it.is_chart || !it.is_amended && values_of(&it.name).is_some_and(is_for_users);
         let holds_it = |other: &&World| {
@@ -47,7 +55,11 @@ pub(super) fn settle<'f>(found: &mut [Instance], worlds: &[&World], file: impl F
         }
     }
     for it in found {
-        if it.built.roots.iter().all(|root| idle.get(&*root.name).is_some_and(|most| it.severity() <= *most)) {
+        let is_idle = |name: &str| {
+            idle.get(name).is_some_and(|most| it.severity() <= *most)
+                || BY_PODS.contains(&it.found.0.id) && uncounted.contains(name)
+        };
+        if it.built.roots.iter().all(|root| is_idle(&root.name)) {
             it.found.1.severity = Some(Severity::Info);
         }
     }

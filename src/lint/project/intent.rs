@@ -29,8 +29,11 @@ pub(super) fn settle<'f>(diagnostics: &mut [Diagnostic], file: impl Fn(SourceId)
                 file(place.source).and_then(|file| reason_at(file, place, &says_so))
             }
             "recreate-downtime" | "rollout-drops-all-pods" => {
-                let reason =
-                    |file| reason_at(file, place, &accepts_gap).or_else(|| reason_for(file, place, 1, NEVER_TWO));
+                let reason = |file| {
+                    reason_at(file, place, &accepts_gap)
+                        .or_else(|| reason_for(file, place, 1, NEVER_TWO))
+                        .or_else(|| reason_in_heading(file, place))
+                };
                 let is_advised = |text: &str| text.contains("recommend") && text.contains("recreate");
                 let in_values = || keys.find_map(|key| reason_at(file(key.source)?, *key, &is_advised));
                 file(place.source).and_then(reason).or_else(in_values)
@@ -201,6 +204,15 @@ fn reason_for(file: &File, place: Span, number: i64, words: &[&str]) -> Option<S
     let says_so = |text: &str| has_any(text, words);
     let is_so = replicas.value.value() == Value::Int(number);
     is_so.then(|| reason_at(file, replicas.key_span.counted_to(document.base), &says_so))?
+}
+
+/// The last line of a comment above the object of a place that says why it has `Recreate`.
+fn reason_in_heading(file: &File, place: Span) -> Option<Span> {
+    const REASONS: &[&str] = &["because", "deliberate", "intentional", "on purpose", " would "];
+    let document = Document::around(file.source(), place)?;
+    let first = document.tree_at(place.counted_from(document.base))?.root().entries().next()?.key_span;
+    let says_so = |text: &str| text.contains("`recreate`") && has_any(text, REASONS);
+    reason_at(file, first.counted_to(document.base), &says_so)
 }
 
 /// The last line of a comment right above or behind a field of a strategy, or above the strategy, that gives a reason for

@@ -12,6 +12,7 @@ use crate::cli::charts::run::Found;
 use crate::cli::helm::Refusal;
 use crate::cluster::{DEFAULT_GRACE_PERIOD, GRACE};
 use crate::compose::helm::{Difference, differences};
+use crate::lint::Fragile;
 use crate::source::SourceId;
 use crate::yaml;
 
@@ -22,6 +23,7 @@ pub(super) struct Before {
     noise: OnceLock<Vec<Difference>>,
     found: BTreeSet<Found>,
     repeated_keys: usize,
+    fragile: OnceLock<Fragile>,
 }
 
 /// What came of an attempt.
@@ -107,7 +109,7 @@ impl Workshop<'_> {
             let text = now.plain()?;
             let mut differs = differences(&before.text, &text);
             let is_meant = |difference: &Difference| {
-                let is_own = |of: usize| of == *run || suits_all(difference, &before.text);
+                let is_own = |of: usize| of == *run || suits_all(difference, before);
                 let mut wants = chosen.iter().flat_map(|(_, step)| &step.wants).filter(|(of, _)| is_own(*of));
                 // With other values, objects may have other names.
                 let is_named = |of: usize, want: &Difference| {
@@ -161,7 +163,7 @@ impl Workshop<'_> {
             let now = self.run(*run, &self.plan.texts).ok()?;
             let text = now.plain().inspect_err(|refusal| self.note(refusal)).ok()?;
             let (found, repeated_keys) = (now.found(&text), repeated_keys(&text));
-            Some((*run, Before { text, found, repeated_keys, noise: OnceLock::new() }))
+            Some((*run, Before { text, found, repeated_keys, noise: OnceLock::new(), fragile: OnceLock::new() }))
         };
         self.runs.par_iter().filter_map(render).collect()
     }
@@ -179,19 +181,21 @@ fn repeated_keys(text: &str) -> usize {
     trees.map(|tree| tree.duplicates().len()).sum()
 }
 
-/// Whether what one environment asks for may be done to another, which is rendered as a text. Not how many pods run at once;
-/// no grace period below its own; and no hook where that makes a gap longer, or leaves less of a short grace period.
-fn suits_all(difference: &Difference, text: &str) -> bool {
+/// Whether what one environment asks for may be done to another. Not how many pods run at once; no update that costs data; no
+/// grace period below its own; and no hook where that makes a gap longer, or leaves less of a short grace period.
+fn suits_all(difference: &Difference, Before { text, fragile, .. }: &Before) -> bool {
     const AT_ONCE: &[&str] = &["strategy", "updateStrategy", "replicas", "minReplicas", "minReplicaCount"];
-    let lines = || {
-        text.split("\n---").filter(|it| it.contains(&difference.object.template)).flat_map(str::lines).map(str::trim)
-    };
-    let mut graces = lines().filter_map(|line| line.strip_prefix(GRACE)?.strip_prefix(": ")?.parse::<i64>().ok());
+    let lines =
+        text.split("\n---").filter(|it| it.contains(&difference.object.template)).flat_map(str::lines).map(str::trim);
+    let mut graces = lines.filter_map(|line| line.strip_prefix(GRACE)?.strip_prefix(": ")?.parse::<i64>().ok());
     let is_at = |key: &str| difference.path.iter().any(|step| step == key);
-    if is_at(GRACE) {
+    let (fragile, name) = (fragile.get_or_init(|| Fragile::of(text)), &difference.object.name);
+    if is_at("template") && fragile.costly.contains(name) {
+        false
+    } else if is_at(GRACE) {
         graces.max() <= difference.value.as_ref().and_then(serde_json::Value::as_i64)
     } else if is_at("lifecycle") {
-        graces.all(|grace| grace >= DEFAULT_GRACE_PERIOD) && lines().all(|line| line != "type: Recreate")
+        graces.all(|grace| grace >= DEFAULT_GRACE_PERIOD) && !fragile.hurried.contains(name)
     } else {
         difference.path.get(1).is_none_or(|field| !AT_ONCE.contains(&field.as_str()))
     }

@@ -5,6 +5,7 @@ use std::path::Path;
 
 use super::Workshop;
 use super::attempts::Before;
+use crate::cli::charts::Planned;
 use crate::cli::origins::CHART;
 use crate::cli::paths::name_of;
 use crate::cluster::DEFAULT_GRACE_PERIOD;
@@ -24,9 +25,21 @@ impl Workshop<'_> {
         diagnostic: &Diagnostic,
         rendered: &BTreeMap<usize, Before>,
     ) -> bool {
-        self.has_untried_rival(edit, rendered)
+        self.has_untried_rival(edit, diagnostic, rendered)
             || self.meets_values_of_users(edit, diagnostic) && self.is_for_strangers(edit)
             || edit.text.contains("preStop") && self.meets_other_branch(edit, diagnostic)
+    }
+
+    /// Whether an edit is in a library or in values that another chart reads, too, which is not rendered with it.
+    pub(super) fn reaches_other_chart(&self, edit: &Edit) -> bool {
+        let file = Path::new(self.sources.get(edit.span.source).map_or("", |source| source.location()));
+        (0..).zip(&self.plan.runs).filter(|(run, _)| !self.runs.contains(run)).any(
+            |(_, Planned { layout, given, .. })| {
+                // A chart that is a part of this one is rendered alone as well, which nobody may install.
+                let is_part = file.starts_with(&layout.folder) && given.order.is_none();
+                layout.is_around(file) && !is_part || given.order.is_some() && given.files.iter().any(|it| it == file)
+            },
+        )
     }
 
     /// Whether edits write a hook for which somebody's grace period or cluster may not do: that of a stranger, or of who has
@@ -39,9 +52,12 @@ impl Workshop<'_> {
 
     /// Whether values that were not rendered with an edit have what may not stand beside it: Helm refuses them as they are, or
     /// they are called as a layer on top of its file, as `values-prod-eu.yaml` is.
-    fn has_untried_rival(&self, edit: &Edit, rendered: &BTreeMap<usize, Before>) -> bool {
+    fn has_untried_rival(&self, edit: &Edit, diagnostic: &Diagnostic, rendered: &BTreeMap<usize, Before>) -> bool {
         const RIVALS: &[(&str, &str)] = &[("preStop", "preStop"), ("maxUnavailable", "minAvailable")];
-        let Some((_, rival)) = RIVALS.iter().find(|(written, _)| edit.text.contains(written)) else { return false };
+        let mut rivals: Vec<&str> =
+            RIVALS.iter().filter(|(written, _)| edit.text.contains(written)).map(|it| it.1).collect();
+        // With fewer pods a budget may block.
+        rivals.extend((diagnostic.rule.id == "missing-pdb").then_some("eplica"));
         let edited = Path::new(self.sources.get(edit.span.source).map_or("", |source| source.location()));
         let stem = edited.file_stem().map(|stem| format!("{}-", stem.display())).filter(|stem| stem != "values-");
         self.runs.iter().filter_map(|run| Some((run, &self.plan.runs.get(*run)?.given))).any(|(run, given)| {
@@ -50,7 +66,7 @@ impl Workshop<'_> {
                     && given.files.iter().all(|it| it != edited)
             };
             let mut untried = given.all_files().filter(|file| !rendered.contains_key(run) || is_layer(file));
-            untried.any(|file| self.plan.texts.read(file).is_ok_and(|text| text.contains(rival)))
+            untried.any(|file| self.plan.texts.read(file).is_ok_and(|text| rivals.iter().any(|it| text.contains(it))))
         })
     }
 

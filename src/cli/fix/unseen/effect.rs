@@ -1,10 +1,12 @@
 //! What a file does that no build reads, by the words in it, and which fixes that may meet.
 
+use std::cell::LazyCell;
 use std::collections::BTreeSet;
 use std::path::Path;
 
 use crate::cli::beside::read;
 use crate::cli::called::is_of_tasks;
+use crate::cli::origins::CHART;
 use crate::cli::paths::name_of;
 use crate::cluster::{Feature, is_kustomization, makes_budgets};
 use crate::model::may_meet_a_fix;
@@ -132,10 +134,13 @@ pub(super) fn effects(file: &Path, text: &str, is_rendered: bool) -> Vec<Effect>
     if !is_rendered && has("--set") {
         effects.extend(commands(text).filter_map(|command| by_command(&command)));
     }
-    if !may_meet_a_fix(text) {
+    if name == CHART {
+        return by_wrapper(file, text);
+    }
+    if !may_meet_a_fix(text) && !has("eplica") {
         return effects;
     }
-    if has_unbuilt_patches(&name, text) {
+    if has_unbuilt_patches(&name, text) && may_meet_a_fix(text) {
         return vec![Effect::Patch(words(text).map(str::to_owned).collect())];
     }
     // What helmfile's `strategicMergePatches` do is not in a rendering.
@@ -144,8 +149,34 @@ pub(super) fn effects(file: &Path, text: &str, is_rendered: bool) -> Vec<Effect>
     }
     let by_fleet = file.parent().filter(|_| name == "fleet.yaml").map(name_of);
     let by_keys = charts_in(text).filter(|_| !is_of_tasks(&name) || name.starts_with("skaffold"));
-    let named = by_fleet.into_iter().chain(by_keys).map(Effect::Values);
-    named.chain(effects).collect()
+    let named = by_fleet.into_iter().chain(by_keys).chain(referred_chart(text));
+    named.filter_map(|chart| by_values(Some(chart), text)).chain(effects).collect()
+}
+
+/// The `chartRef` of a release, which is mostly called after its chart.
+fn referred_chart(text: &str) -> Option<String> {
+    words(text.split_once("chartRef:")?.1.split_once("name:")?.1).next().map(str::to_owned)
+}
+
+/// What the values of a chart do to those that it takes from a registry.
+fn by_wrapper(file: &Path, recipe: &str) -> Vec<Effect> {
+    let parsed = |text: &str| serde_yaml::from_str::<serde_yaml::Value>(text).unwrap_or_default();
+    let values = LazyCell::new(|| parsed(&read(&file.with_file_name("values.yaml")).unwrap_or_default()));
+    let effect = |item: &serde_yaml::Value| {
+        let word = |key| item.get(key)?.as_str();
+        let name =
+            word("name").filter(|_| word("repository").is_some_and(|it| !it.is_empty() && !it.starts_with("file:")))?;
+        let is_rendered = file.parent().is_some_and(|it| it.ends_with(name) || it.join("charts").join(name).is_dir());
+        let own = values.get(word("alias").unwrap_or(name)).filter(|_| !is_rendered)?;
+        by_values(Some(name.to_owned()), &serde_yaml::to_string(own).ok()?)
+    };
+    parsed(recipe)
+        .get("dependencies")
+        .and_then(|it| it.as_sequence())
+        .into_iter()
+        .flatten()
+        .filter_map(effect)
+        .collect()
 }
 
 /// Whether the kinds that a project of Argo CD allows have workloads and no budgets among them.

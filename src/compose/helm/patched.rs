@@ -1,0 +1,78 @@
+//! Patches that change with which values a chart is applied. They are recognised, and not applied.
+
+use super::amended::tells;
+use super::releases::{at, str_of, str_of_node};
+use crate::source::SourceId;
+use crate::yaml::{self, Node};
+
+/// The text of a file, by its path from a kustomization.
+type Read<'r> = &'r dyn Fn(&str) -> Option<String>;
+
+/// A patch of a kustomization, or of one of Flux's.
+pub struct Patch {
+    /// What it says.
+    pub text: String,
+    /// The file that it is in, if it has one of its own.
+    pub path: Option<String>,
+    /// The kind and the name of its `target`; empty for all.
+    target: Option<(String, String)>,
+}
+
+/// The patches that a file has or names.
+pub fn patches_in(text: &str, read: Read<'_>) -> Vec<Patch> {
+    const LISTS: &[&[&str]] = &[&["patches"], &["patchesStrategicMerge"], &["patchesJson6902"], &["spec", "patches"]];
+    let patch = |item: Node<'_>| {
+        let path = str_of(item, "path").or_else(|| str_of_node(item).filter(|it| !it.contains('\n')));
+        let text = match path {
+            Some(path) => read(path)?,
+            None => str_of(item, "patch").or_else(|| str_of_node(item))?.to_owned(),
+        };
+        let target = at(item, &["target"]).map(|it| (word(it, &["kind"]), word(it, &["name"])));
+        Some(Patch { text, path: path.map(str::to_owned), target })
+    };
+    let mut found = Vec::new();
+    each_root(text, |root| {
+        found.extend(LISTS.iter().filter_map(|it| at(root, it)).flat_map(Node::items).filter_map(patch))
+    });
+    found
+}
+
+/// The kinds and names of the objects whose values for a chart a file changes in a way that may matter: by its patches, or
+/// as a release without a chart. An empty name stands for all.
+pub fn patched_releases(text: &str, read: Read<'_>) -> Vec<(String, String)> {
+    let has_chart = |root: Node<'_>| {
+        at(root, &["spec", "chart", "spec", "chart"]).or_else(|| at(root, &["spec", "chartRef"])).is_some()
+    };
+    let mut found = with_values(text, |root| str_of(root, "kind") == Some("HelmRelease") && !has_chart(root));
+    for Patch { text, target, .. } in patches_in(text, read).into_iter().filter(|it| sets_values(&it.text)) {
+        found.extend(target.map_or_else(|| with_values(&text, |_| true), |target| vec![target]));
+    }
+    found
+}
+
+fn with_values(text: &str, counts: impl Fn(Node<'_>) -> bool) -> Vec<(String, String)> {
+    let mut found = Vec::new();
+    each_root(text, |root| {
+        if counts(root) && at(root, &["spec"]).is_some_and(|spec| sets_values(&spec.to_json())) {
+            found.push((word(root, &["kind"]), word(root, &["metadata", "name"])));
+        }
+    });
+    found
+}
+
+fn sets_values(patch: &str) -> bool {
+    let behind = |key: &str| patch.split_once(key).map(|(_, rest)| rest);
+    ["valuesFiles", "valueFiles"].iter().any(|key| patch.contains(key))
+        || behind("valuesFrom").is_some_and(|from| from.contains("ConfigMap"))
+        || ["values", "parameters"].into_iter().filter_map(behind).any(tells)
+}
+
+fn word(node: Node<'_>, path: &[&str]) -> String {
+    at(node, path).and_then(str_of_node).unwrap_or("").to_owned()
+}
+
+fn each_root(text: &str, mut visit: impl FnMut(Node<'_>)) {
+    for range in yaml::documents(text) {
+        yaml::parse(SourceId(0), text, range).trees.iter().for_each(|tree| visit(tree.root()));
+    }
+}

@@ -1,0 +1,106 @@
+//! What is applied beside a release of a chart: plain objects in the folder of its order, and other releases. That takes
+//! findings or their fixes away, and brings none.
+
+use foldhash::HashSet;
+
+use super::ASK_FOR_BUDGET;
+use crate::cluster::{Absent, Cluster};
+use crate::finding::Subject;
+use crate::lint::Project;
+use crate::lint::project::Found;
+use crate::lint::worlds::Worlds;
+use crate::lint::worlds::paths::folder_of;
+use crate::lint::worlds::world::World;
+use crate::model::{Body, Object};
+use crate::rule::Group;
+
+impl Project<'_> {
+    /// Whether what a finding in a release takes for absent is beside that.
+    pub(super) fn is_answered_beside(&self, world: &World, built: &Cluster<'_>, (rule, finding): &Found) -> bool {
+        let supplies = |absent, other: &Object| built.is_supplied(finding.subject, absent, other);
+        let answers = |release: &World| match rule.id {
+            "service-selects-nothing" => self.released_beside(release).any(|it| supplies(Absent::Pods, it)),
+            _ => self.beside_orders(release).any(|it| supplies(Absent::Autoscaler, it)),
+        };
+        // Its own values alone stand for all of its releases.
+        let by_all = || world.rendering.orders.is_empty() && self.releases_of(world).map(answers).min() == Some(true);
+        ["pdb-blocks-eviction", "service-selects-nothing", "single-replica"].contains(&rule.id)
+            && (answers(world) || by_all())
+    }
+
+    /// Whether the fix of such a finding may meet something beside any release of the chart: a quota, an autoscaler that leaves
+    /// fewer pods than a budget needs, or a canary that gets a budget for the same pods.
+    pub(super) fn is_fix_met_beside(&self, world: &World, built: &Cluster<'_>, (rule, finding): &Found) -> bool {
+        let has = |is_it: fn(&Body) -> bool| self.written_in(self.releases_of(world)).any(|it| is_it(&it.body));
+        if ASK_FOR_BUDGET.contains(&rule.id) {
+            has(|it| matches!(it, Body::Autoscaler(_)))
+                || self
+                    .releases_of(world)
+                    .flat_map(workloads)
+                    .filter(|it| is_other(world, it))
+                    .any(|it| built.is_supplied(finding.subject, Absent::Pods, it))
+        } else {
+            matches!(rule.group, Group::Rollout | Group::Replicas) && has(|it| matches!(it, Body::Quota(_)))
+        }
+    }
+
+    /// A chart without pods that has a budget for a workload of another one, whose releases have some names.
+    pub(super) fn chart_of_budgets(
+        &self,
+        world: &World,
+        built: &Cluster<'_>,
+        workload: Subject,
+        releases: &[&str],
+    ) -> Option<&str> {
+        let mut others =
+            self.charts().take_while(|_| world.rendering.is_chart).filter(|it| workloads(it).next().is_none());
+        others
+            .find(|it| built.may_be_guarded_by(workload, releases, it.file.objects.iter()))
+            .map(|it| &*it.rendering.name)
+    }
+
+    /// What is written in the folders of the files that order a chart.
+    pub(super) fn beside_orders<'s>(&'s self, world: &'s World) -> impl Iterator<Item = &'s Object> {
+        self.written_in(std::iter::once(world))
+    }
+
+    fn written_in<'s>(&'s self, worlds: impl Iterator<Item = &'s World>) -> impl Iterator<Item = &'s Object> {
+        let folders: HashSet<&str> = worlds.flat_map(|world| self.folders_of_orders(world)).collect();
+        let files = (!folders.is_empty()).then(|| self.files()).into_iter().flatten();
+        files.filter(move |file| folders.contains(folder_of(file.source.location()))).flat_map(|file| &file.objects)
+    }
+
+    /// The renderings of a world's chart that somebody orders.
+    fn releases_of<'s>(&'s self, world: &'s World) -> impl Iterator<Item = &'s World> {
+        let chart =
+            |world: &'s World| world.rendering.name.split(" with ").next().filter(|it| *it != ".").unwrap_or("");
+        self.charts().filter(move |it| !it.rendering.orders.is_empty() && chart(it) == chart(world))
+    }
+
+    /// The workloads of other names that are ordered in these folders.
+    fn released_beside<'s>(&'s self, world: &'s World) -> impl Iterator<Item = &'s Object> {
+        self.folders_of_orders(world)
+            .flat_map(move |there| {
+                self.charts().filter(move |other| self.folders_of_orders(other).any(|it| it == there))
+            })
+            .flat_map(workloads)
+            .filter(move |other| is_other(world, other))
+    }
+
+    fn folders_of_orders<'s>(&'s self, world: &'s World) -> impl Iterator<Item = &'s str> {
+        let orders = world.rendering.orders.iter().filter(|_| world.rendering.is_chart);
+        orders.filter_map(|id| self.file(*id)).map(|file| folder_of(file.source.location()))
+    }
+
+    fn charts(&self) -> impl Iterator<Item = &World> {
+        self.worlds.into_iter().flat_map(Worlds::built).filter(|world| world.rendering.is_chart)
+    }
+}
+
+fn workloads(world: &World) -> impl Iterator<Item = &Object> {
+    world.file.objects.iter().filter(|it| matches!(it.body, Body::Workload(_)))
+}
+
+fn is_other(world: &World, workload: &Object) -> bool {
+    workloads(world).all(|own| own.name() != workload.name())
+}

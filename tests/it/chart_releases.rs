@@ -1,0 +1,149 @@
+//! Charts with several releases, with values that are only known in part, and with other objects beside them.
+
+use tempfile::TempDir;
+
+use crate::charts::{BUDGET_OF_WEB, begin_chart, diff, release, severities, web_with};
+
+/// A chart in `charts/web` with a number of pods, and a budget that keeps one.
+fn chart(pods: u32, has_budget: bool) -> Option<(TempDir, impl Fn(&str, &str))> {
+    let (project, write) = begin_chart("charts/web")?;
+    let web = web_with("").replace("replicas: 3", "replicas: {{ .Values.replicas }}");
+    write("charts/web/templates/web.yaml", &web.replace("example/web:1", "{{ .Values.image }}"));
+    let budget = format!("{{{{- if .Values.pdb.enabled }}}}\n{BUDGET_OF_WEB}  minAvailable: 1\n{{{{- end }}}}\n");
+    write("charts/web/templates/budget.yaml", &budget);
+    write(
+        "charts/web/values.yaml",
+        &format!("image: example/web:1\nreplicas: {pods}\npdb:\n  enabled: {has_budget}\n"),
+    );
+    Some((project, write))
+}
+
+fn own_release() -> String {
+    release("  values: {image: example/web:2}\n")
+}
+
+fn application(helm: &str) -> String {
+    format!(
+        "apiVersion: argoproj.io/v1alpha1\nkind: Application\nmetadata: {{name: api}}\nspec:\n  source:\n    \
+         path: charts/web\n    helm: {{{helm}}}\n"
+    )
+}
+
+fn autoscaler(least: u32) -> String {
+    format!(
+        "apiVersion: autoscaling/v2\nkind: HorizontalPodAutoscaler\nmetadata: {{name: web}}\nspec: {{minReplicas: {least}, \
+         maxReplicas: 9, scaleTargetRef: {{apiVersion: apps/v1, kind: Deployment, name: web}}}}\n"
+    )
+}
+
+fn blocks(project: &TempDir) -> bool {
+    severities(project, "pdb-blocks-eviction").iter().any(|it| it != "info")
+}
+
+#[test]
+fn a_patched_release_may_have_more_pods() {
+    let of_flux = "apiVersion: helm.toolkit.fluxcd.io/v2\nkind: HelmRelease\nmetadata: {name: api}\n";
+    for (order, target, patch) in [
+        (own_release(), "", format!("{of_flux}spec: {{chart: {{spec: {{valuesFiles: [prod.yaml]}}}}}}\n")),
+        (own_release(), "", format!("{of_flux}spec: {{valuesFrom: [{{kind: ConfigMap, name: prod}}]}}\n")),
+        (own_release(), "", release("  values: {replicas: 3}\n")),
+        (
+            own_release(),
+            ", target: {kind: HelmRelease}",
+            "- {op: add, path: /spec/values/replicas, value: 3}\n".to_owned(),
+        ),
+        (application("valuesObject: {a: b}"), "", application("valueFiles: [prod.yaml]").replace("path:", "#")),
+    ] {
+        let Some((project, write)) = chart(1, true) else { return };
+        write("base/kustomization.yaml", "resources: [order.yaml]\n");
+        write("base/order.yaml", &order);
+        assert!(blocks(&project));
+        write("prod/kustomization.yaml", &format!("resources: [../base]\npatches: [{{path: patch.yaml{target}}}]\n"));
+        write("prod/patch.yaml", &patch);
+        assert!(!blocks(&project), "{patch}");
+    }
+}
+
+#[test]
+fn values_that_a_program_works_out_may_unblock_a_budget() {
+    let helmfile = |more: &str| format!("releases:\n- name: web\n  chart: charts/web\n{more}");
+    for (path, order) in [
+        ("order.yaml", release("  values:\n    pdb:\n      enabled: ${HA:=false}\n")),
+        ("order.yaml", application("parameters: [{name: pdb.enabled, value: '{{ .ha }}'}]")),
+        ("order.yaml", application(r#"values: "host: {{.name}}.example.com\nreplicas: 3""#)),
+        ("helmfile.yaml", helmfile("  values: [web.yaml.gotmpl]\n")),
+        ("helmfile.yaml", helmfile("  inherit: [{template: default}]\n")),
+        (
+            "helmfile.yaml",
+            helmfile("  values:\n{{ if .Values.ha }}\n  - replicas: 3\n{{ else }}\n  - replicas: 1\n{{ end }}\n"),
+        ),
+    ] {
+        let Some((project, write)) = chart(1, true) else { return };
+        assert!(blocks(&project));
+        write(path, &order);
+        assert!(!blocks(&project), "{order}");
+    }
+}
+
+#[test]
+fn an_autoscaler_beside_a_release_counts() {
+    let Some((project, write)) = chart(2, true) else { return };
+    write("apps/order.yaml", &release("  values: {replicas: 1}\n"));
+    assert!(blocks(&project));
+    write("apps/scaler.yaml", &autoscaler(3));
+    assert!(!blocks(&project));
+}
+
+#[test]
+fn no_budget_is_switched_on_that_may_block_or_be_the_second() {
+    let one_pod = release("  values: {replicas: 1}\n");
+    let recipe = "apiVersion: v2\nname: other\nversion: 1.0.0\n";
+    let wrapper = format!("{recipe}dependencies: [{{name: web, version: 1.x, repository: 'oci://example.com'}}]\n");
+    let referred = "kind: HelmRelease\nspec:\n  chartRef: {kind: OCIRepository, name: web}\n  values: {replicas: 1}\n";
+    for files in [
+        &[("apps/scaler.yaml", &*autoscaler(1))][..],
+        &[("edge/order.yaml", &one_pod.replace("GitRepository", "HelmRepository"))],
+        &[("edge/order.yaml", referred)],
+        &[("edge/Chart.yaml", &wrapper), ("edge/values.yaml", "web: {replicas: 1}\n")],
+        &[
+            ("other/Chart.yaml", recipe),
+            ("other/templates/all.yaml", &format!("{BUDGET_OF_WEB}  maxUnavailable: {{{{ 1 }}}}\n")),
+        ],
+    ] {
+        let Some((project, write)) = chart(3, false) else { return };
+        std::fs::create_dir(project.path().join(".git")).unwrap();
+        write("apps/order.yaml", &own_release());
+        assert!(diff(project.path(), "missing-pdb").contains("enabled: true"));
+        for (path, text) in files {
+            write(path, text);
+        }
+        assert_eq!(diff(project.path(), "missing-pdb"), "", "{files:?}");
+    }
+}
+
+#[test]
+fn no_hook_reaches_a_release_that_it_would_harm() {
+    let overlay = "helmGlobals: {chartHome: ../charts}\nhelmCharts: [{name: web}]\npatches:\n- target: {kind: Deployment}\n  \
+                   patch: '[{op: add, path: /spec/strategy, value: {type: Recreate}}]'\n";
+    let database = release("  values: {image: 'postgres:16', replicas: 1, pdb: {enabled: false}}\n");
+    for (path, text) in [("apps/db.yaml", &*database), ("edge/kustomization.yaml", overlay)] {
+        let Some((project, write)) = chart(3, true) else { return };
+        write("apps/order.yaml", &own_release());
+        assert!(diff(project.path(), "missing-prestop-delay").contains("preStop"));
+        write(path, text);
+        assert_eq!(diff(project.path(), "missing-prestop-delay"), "", "{path}");
+    }
+}
+
+#[test]
+fn values_that_two_charts_read_stay_as_they_are() {
+    let Some((project, write)) = chart(3, true) else { return };
+    let order = application("valueFiles: [/prod.yaml]");
+    write("prod.yaml", "pdb:\n  enabled: false\n");
+    write("web.yaml", &order);
+    assert!(diff(project.path(), "missing-pdb").contains("enabled: true"));
+    write("charts/db/Chart.yaml", "apiVersion: v2\nname: db\nversion: 1.0.0\n");
+    write("charts/db/templates/map.yaml", "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: db}\n");
+    write("db.yaml", &order.replace("charts/web", "charts/db"));
+    assert_eq!(diff(project.path(), "missing-pdb"), "");
+}
