@@ -318,6 +318,8 @@ pub struct EnvVar {
     pub value: Option<String>,
     /// Where a value comes from that is not written as it is.
     pub source: Option<Box<EnvSource>>,
+    /// Whether it has a `value` beside its `valueFrom`.
+    pub has_two_values: bool,
     /// The item's place.
     pub place: Span,
 }

@@ -60,7 +60,7 @@ pub struct Workload {
     pub parallelism: Field<i64>,
     /// `completions` of a Job: how many have to succeed.
     pub completions: Field<i64>,
-    /// Whether a Job has a `podFailurePolicy`.
+    /// Whether a Job has a `podFailurePolicy` that ignores some failures.
     pub has_failure_policy: bool,
     /// `storageClassName` of each of `volumeClaimTemplates`.
     pub claim_classes: Vec<Field<String>>,

@@ -6,12 +6,16 @@ use crate::source::Span;
 pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
     for workload in cluster.workloads().filter(WorkloadRef::is_replicated) {
         let Some(store) = cluster.store_in_pod(workload) else { continue };
-        let finding = match store.data {
+        let mut finding = match store.data {
             Data::Nowhere(place) => without(cluster, store, place),
+            Data::Missed(volume) if volume.is_outdated => outdated(cluster, store, volume.mounted),
             Data::Missed(volume) => missed(cluster, store, volume),
             Data::ByName(volume) => by_name(cluster, store, volume),
             _ => continue,
         };
+        if !workload.is_stateful() && cluster.most_replicas(workload).is_some_and(|(most, _)| most > 1) {
+            finding.help = finding.help.map(|help| help.replacen("; then ", "; then remove its autoscaler, and ", 1));
+        }
         out.push(finding.about(workload.subject()));
     }
 }
@@ -56,7 +60,7 @@ fn without(cluster: &Cluster, store: Store<'_>, place: Option<Span>) -> Finding 
 /// There is a volume, so that the data were meant to stay.
 fn missed(cluster: &Cluster, store: Store<'_>, missed: Missed<'_>) -> Finding {
     let workload = store.container.workload;
-    let Missed { volume, mounted, writes_to, variable, is_covered } = missed;
+    let Missed { volume, mounted, writes_to, variable, is_covered, .. } = missed;
     let is_folder = writes_to.starts_with('/');
     let (name, system) = (store.container.name(), store.system);
     let mount = match variable.filter(|_| !is_folder || is_covered) {
@@ -82,6 +86,19 @@ fn missed(cluster: &Cluster, store: Store<'_>, missed: Missed<'_>) -> Finding {
         Some(volume) => finding.because(volume.place.place(), format!("mounted at `{mounted}`")),
         None => finding,
     }
+}
+
+/// Source: docker-library/postgres#1259, and `docker_error_old_databases` in its `docker-entrypoint.sh`.
+fn outdated(cluster: &Cluster, store: Store<'_>, mounted: &str) -> Finding {
+    let (name, system) = (store.container.name(), store.system);
+    let message = format!(
+        "this version of {system} does not use the volume at `{mounted}`: container `{name}` does not start, or its data are gone with its pod"
+    );
+    let step = taking_turns(cluster, store.container.workload, mount_at("/var/lib/postgresql"));
+    Finding::at(store.container.title(), message)
+        .label("does not use its volume")
+        .help(format!("if it runs, {}; data of an earlier version need `pg_upgrade`", after_saving(&step)))
+        .severity(Severity::Warning)
 }
 
 fn by_name(cluster: &Cluster, store: Store<'_>, volume: &Volume) -> Finding {

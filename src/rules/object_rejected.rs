@@ -176,10 +176,20 @@ fn finding(cluster: &Cluster, workload: WorkloadRef<'_>, rejection: &Rejection<'
         Rejection::Required(it) => Finding::at(it.place, format!("{refused}: {} has no `{}`", it.owner, it.field))
             .label(format!("no `{}`", it.field))
             .help(it.help),
-        Rejection::Scheme(scheme) => {
-            Finding::at(scheme.span, format!("{refused}: there is no scheme `{}`", scheme.value))
+        Rejection::Letters(field, written) => {
+            Finding::at(written.span, format!("{refused}: there is no {field} `{}`", written.value))
                 .label("not in capitals")
-                .help(format!("write `scheme: {}`", scheme.to_ascii_uppercase()))
+                .help(format!("write `{field}: {}`", written.to_ascii_uppercase()))
+        }
+        Rejection::TwoValues(variable) => {
+            Finding::at(variable.place, format!("{refused}: `{}` has both `value` and `valueFrom`", variable.name))
+                .label("two values")
+                .help("keep one of them; a patch takes the other one away with `null`")
+        }
+        Rejection::SameName(name) => {
+            Finding::at(name.span, format!("{refused}: two of its containers are called `{}`", name.value))
+                .label("taken")
+                .help("give the init container a name of its own")
         }
         Rejection::NoVolume(container, volume, near) => {
             let name = &volume.value;

@@ -10,7 +10,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
             let (when, label) = match idle {
                 Idle::EndsWell => ("it hangs", "always succeeds"),
                 Idle::Piped => ("its check fails", "only the end of a pipe counts"),
-                Idle::FindsItself => ("it hangs", "`grep` finds its own command"),
+                Idle::FindsItself => ("it hangs", "the search finds its own command"),
             };
             let (message, severity) = match of {
                 ProbeOf::Readiness if cluster.is_exposed(container) => (

@@ -10,7 +10,10 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         let is_unchosen =
             |grace: &Grace| grace.written.is_none_or(|written| is_usual && written == DEFAULT_GRACE_PERIOD);
         let Some(grace) = cluster.grace_of(workload).filter(is_unchosen) else { continue };
-        let only_sleeps = |container: ContainerRef<'_>| matches!(container.pre_stop(), Some(Action::Sleep { .. }));
+        let only_sleeps = |container: ContainerRef<'_>| match container.pre_stop() {
+            Some(Action::Exec { .. }) => cluster.hook_only_sleeps(container),
+            other => matches!(other, Some(Action::Sleep { .. })),
+        };
         if cluster.containers(workload).any(|it| cluster.has_hook(it) && !(is_usual && only_sleeps(it))) {
             continue;
         }

@@ -1,4 +1,4 @@
-use crate::cluster::{Cluster, Of, WorkloadRef, is_quoted_number, unquoted};
+use crate::cluster::{Cluster, Of, WorkloadRef, is_quoted_number, port_name_mistake, unquoted};
 use crate::finding::{Finding, Severity};
 use crate::model::{ContainerPort, Service, ServicePort};
 use crate::repair::Repair;
@@ -26,6 +26,10 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
             let other = cluster.port_of_other_protocol(workload, name);
             let finding = if is_quoted_number(name) {
                 lost.quoted()
+            } else if let Some(mistake) = port_name_mistake(name) {
+                lost.refused(mistake)
+                    .label("no name that a port can have")
+                    .help("write the number of the container's port")
             } else {
                 let finding = match (other, cluster.init_with_port(workload, name)) {
                     (Some(other), _) => lost.of_other_protocol(cluster, other),
@@ -62,15 +66,17 @@ impl Lost<'_> {
         Finding::at(self.place(), format!("{number}{} leads nowhere: {why}", self.service.title()))
     }
 
-    fn quoted(&self) -> Finding {
+    fn refused(&self, mistake: &str) -> Finding {
         let (name, title) = (self.name, self.service.title());
-        Finding::at(
-            self.place(),
-            format!("the API server rejects {title}: \"{name}\" is a port's name without a letter"),
-        )
-        .label("text, not a number")
-        .help(format!("write `targetPort: {name}` without quotes"))
-        .repair(self.port.target.value_place().and_then(|value| unquoted("targetPort", value, name)))
+        Finding::at(self.place(), format!("the API server rejects {title}: \"{name}\" is a port's name {mistake}"))
+    }
+
+    fn quoted(&self) -> Finding {
+        let name = self.name;
+        self.refused("without a letter")
+            .label("text, not a number")
+            .help(format!("write `targetPort: {name}` without quotes"))
+            .repair(self.port.target.value_place().and_then(|value| unquoted("targetPort", value, name)))
     }
 
     fn of_other_protocol(&self, cluster: &Cluster, other: &ContainerPort) -> Finding {

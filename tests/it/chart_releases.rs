@@ -147,3 +147,46 @@ fn values_that_two_charts_read_stay_as_they_are() {
     write("db.yaml", &order.replace("charts/web", "charts/db"));
     assert_eq!(diff(project.path(), "missing-pdb"), "");
 }
+
+#[test]
+fn a_release_may_have_more_pods_in_its_namespace() {
+    let Some((project, write)) = chart(1, true) else { return };
+    write("order.yaml", &own_release());
+    assert!(blocks(&project));
+    let pods = r#"replicas: {{ if eq .Release.Namespace "shop" }}3{{ else }}1{{ end }}"#;
+    write("charts/web/templates/web.yaml", &web_with("").replace("replicas: 3", pods));
+    assert!(!blocks(&project));
+}
+
+#[test]
+fn local_values_may_have_one_pod() {
+    for (name, severity) in [("values-eu.yaml", "warning"), ("values-local.yaml", "info")] {
+        let Some((project, write)) = chart(3, false) else { return };
+        write(&format!("charts/web/{name}"), "replicas: 1\n");
+        write("order.yaml", &application(&format!("valueFiles: [{name}]")));
+        assert_eq!(severities(&project, "single-replica"), [severity]);
+    }
+}
+
+#[test]
+fn a_canary_keeps_a_budget_off() {
+    let Some((project, write)) = chart(3, false) else { return };
+    write("charts/web/templates/web.yaml", &web_with("").replacen("name: web", "name: '{{ .Release.Name }}'", 1));
+    write("apps/order.yaml", &own_release());
+    assert!(diff(project.path(), "missing-pdb").contains("enabled: true"));
+    write("apps/canary.yaml", &own_release().replace("name: api", "name: canary").replace("web:2", "web:3"));
+    assert_eq!(diff(project.path(), "missing-pdb"), "");
+}
+
+#[test]
+fn a_quota_beside_a_release_keeps_its_strategy() {
+    let Some((project, write)) = chart(3, true) else { return };
+    write(
+        "charts/web/templates/web.yaml",
+        &web_with("").replace("replicas: 3", "replicas: {{ 3 }}\n  strategy:\n    type: Recreate"),
+    );
+    write("apps/order.yaml", &own_release());
+    assert!(diff(project.path(), "recreate-downtime").contains("RollingUpdate"));
+    write("apps/quota.yaml", "apiVersion: v1\nkind: ResourceQuota\nmetadata: {name: all}\nspec: {hard: {pods: '3'}}\n");
+    assert_eq!(diff(project.path(), "recreate-downtime"), "");
+}

@@ -60,9 +60,13 @@ fn rules_claim_what_a_control_plane_did() {
         let (answer, _) = case.name.split_once(": ").unwrap();
         let report = lint(&case.files, &for_version(all_rules(), Some(KUBERNETES)));
         let said: Vec<&str> = report.diagnostics.iter().map(|found| found.rule.id).collect();
+        // This rule claims it for some names only.
+        let rejects_port = report.diagnostics.iter().any(|it| {
+            it.rule.id == "service-target-port-unresolved" && it.finding.message.starts_with("the API server rejects")
+        });
         let truths = truths(answer);
         for (claim, rules) in CLAIMS.iter().filter(|(claim, _)| truths.contains_key(claim)) {
-            let claimed = said.iter().any(|rule| rules.contains(rule));
+            let claimed = said.iter().any(|rule| rules.contains(rule)) || *claim == "refused" && rejects_port;
             if claimed != truths[claim] {
                 faults +=
                     &format!("{}: rules {} `{claim}`: {said:?}\n", case.name, if claimed { "claim" } else { "miss" });

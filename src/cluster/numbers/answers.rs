@@ -72,17 +72,20 @@ impl Probe {
 /// Why a script that is one pipe cannot fail.
 fn idle_pipe(script: &str) -> Option<Idle> {
     let script = script.trim();
+    // Otherwise the shell may leave its place to the command.
+    let stays = script.ends_with("|| exit 1");
     let script = script.strip_suffix("|| exit 1").unwrap_or(script).trim_end();
     let script = script.strip_suffix("/dev/null").and_then(|rest| rest.trim_end().strip_suffix('>')).unwrap_or(script);
     if script.replace("2>&1", "").contains([';', '\n', '&', '`', '(', '#', '\\']) || script.contains("||") {
         return None;
     }
-    let (before, last) = script.rsplit_once('|')?;
+    let (before, last) = script.rsplit_once('|').or(stays.then_some(("", script)))?;
     let (before, last): (Vec<&str>, Vec<&str>) =
         (before.split_whitespace().collect(), last.split_whitespace().collect());
     match (before.as_slice(), last.as_slice()) {
-        (_, ["cat"] | ["wc", "-l" | "-c"]) => Some(Idle::Piped),
-        (["ps", "aux" | "-aux" | "auxww" | "ax" | "-ef"], ["grep", word] | ["grep", "-q" | "-i", word]) => {
+        ([_, ..], ["cat"] | ["wc", "-l" | "-c"]) => Some(Idle::Piped),
+        (["ps", "aux" | "-aux" | "auxww" | "ax" | "-ef"], ["grep", word] | ["grep", "-q" | "-i", word])
+        | ([], ["pgrep", "-f", word]) => {
             let is_plain = |c: char| c.is_ascii_alphanumeric() || "-_./".contains(c);
             let word = word.trim_matches(['"', '\'']);
             (word.chars().all(is_plain) && !word.starts_with('-')).then_some(Idle::FindsItself)

@@ -102,8 +102,8 @@ impl Cluster<'_> {
         &'c self,
         workload: WorkloadRef<'c>,
     ) -> impl Iterator<Item = HeldClaim<'c>> {
-        // A claim per pod replaces a volume of its name, and what else there is may be one of these.
-        let by_pod = workload.is_stateful() && workload.claim_templates > 0;
+        // A claim per pod replaces a volume of its name, which may be any where that is not known.
+        let by_pod = workload.claim_names.iter().any(|name| name.known().is_none());
         let shared = move |volume: &Claim| !by_pod && volume.read_only.known() != Some(&true);
         let claims = self.claims_of(workload).filter(move |(volume, _)| shared(volume));
         claims.filter_map(|(volume, claim)| {

@@ -82,8 +82,9 @@ impl Cluster<'_> {
     fn written_election(&self, workload: WorkloadRef<'_>) -> Option<(bool, Span)> {
         let told = self.containers(workload).find_map(|container| {
             let lists = container.container.command.iter().chain(&container.container.args);
-            let mut words = lists.flat_map(|list| &list.value).filter_map(|word| word.set());
-            words.find_map(|word| Some((election_by_flag(&word.value)?, word.place())))
+            // The last one holds, and a script is one item.
+            let mut items = lists.flat_map(|list| &list.value).filter_map(|word| word.set()).rev();
+            items.find_map(|item| Some((item.split_whitespace().rev().find_map(election_by_flag)?, item.place())))
         });
         let set = |variable: &EnvVar| Some((elects(&variable.name, variable.value.as_deref()?)?, variable.place));
         let mapped = || {
@@ -248,8 +249,13 @@ fn elects(name: &str, value: &str) -> Option<bool> {
         let letters = name.bytes().filter(u8::is_ascii_alphabetic);
         letters.map(|letter| letter.to_ascii_lowercase()).eq(known.bytes())
     };
-    let is_off = value.eq_ignore_ascii_case("false");
-    if is(NO_ELECTION) { Some(is_off) } else { ELECTION.iter().any(|known| is(known)).then_some(!is_off) }
+    // Kafka's is about its partitions.
+    let is_own = || {
+        ["_LEADER_ELECTION_ENABLED", "_ENABLE_LEADER_ELECTION"].iter().any(|end| name.ends_with(end))
+            && !name.contains("UNCLEAN")
+    };
+    let is_off = ["false", "0", "no", "off"].iter().any(|off| value.eq_ignore_ascii_case(off));
+    if is(NO_ELECTION) { Some(is_off) } else { (ELECTION.iter().any(|known| is(known)) || is_own()).then_some(!is_off) }
 }
 
 /// Whether a container's program is called as kubebuilder calls those that it makes, and builds without a shell.
@@ -293,8 +299,12 @@ fn sign_in(container: ContainerRef<'_>) -> Option<(Span, &'static str)> {
 /// Whether a value, or a flag with its value, leads to a database that runs in the program itself.
 fn is_embedded(value: &str) -> bool {
     let value = value.split_once('=').filter(|_| value.starts_with('-')).map_or(value, |(_, value)| value);
+    // As .NET writes it.
+    let source =
+        ["Data Source=", "DataSource=", "Filename="].iter().find_map(|key| value.strip_prefix(key)?.split(';').next());
+    let value = source.unwrap_or(value);
     let is_of_server = value.starts_with("jdbc:") && value.contains("://");
-    let is_file = ["file:", "/", "./"].iter().any(|start| value.starts_with(start));
+    let is_file = source.is_some() || ["file:", "/", "./"].iter().any(|start| value.starts_with(start));
     let ending = value.split('?').next().and_then(|path| path.rsplit('.').next());
     EMBEDDED.iter().any(|start| value.starts_with(start)) && !is_of_server
         || matches!(ending, Some("sqlite" | "sqlite3"))

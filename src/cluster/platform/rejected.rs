@@ -11,8 +11,8 @@ pub use self::service::ServiceRejection;
 use crate::cluster::relations::select::{Match, matches};
 use crate::cluster::{Cluster, Distance, Feature, Of, WorkloadRef, port_name_mistake};
 use crate::model::{
-    Actions, Autoscaler, AutoscalerKind, BARE_COLON, Body, Container, Field, Label, Labels, Object, PodTemplate, Probe,
-    Problem, Selector, Spanned, Volume, WorkloadKind,
+    Actions, Autoscaler, AutoscalerKind, BARE_COLON, Body, Container, EnvVar, Field, Label, Labels, Object,
+    PodTemplate, Probe, Problem, Selector, Spanned, Volume, WorkloadKind,
 };
 use crate::near::nearest;
 use crate::source::Span;
@@ -53,8 +53,12 @@ pub enum Rejection<'c> {
     Deadline(Span),
     /// A part of its pods lacks a field that has no default.
     Required(Required),
-    /// The `scheme` of a probe is not in capitals.
-    Scheme(&'c Spanned<String>),
+    /// A field of this name, a probe's `scheme` or a port's `protocol`, is not in capitals.
+    Letters(&'static str, &'c Spanned<String>),
+    /// A variable has both `value` and `valueFrom`.
+    TwoValues(&'c EnvVar),
+    /// An init container has the name of a regular one.
+    SameName(&'c Spanned<String>),
 }
 
 impl Cluster<'_> {
@@ -72,13 +76,32 @@ impl Cluster<'_> {
             let mut found = Vec::new();
             if template.spec.init_containers.iter().any(|init| std::ptr::eq(init, container)) {
                 found.extend(self.init_rejection(container));
+                let is_taken = |name: &&Spanned<String>| {
+                    !name.is_empty()
+                        && template.spec.containers.iter().any(|it| it.name() == name.value && !it.image.is_absent())
+                };
+                found.extend(
+                    container
+                        .name
+                        .set()
+                        .filter(is_taken)
+                        .filter(|_| !container.image.is_absent())
+                        .map(Rejection::SameName),
+                );
             }
             let named = container.name.set();
             found.extend(named.filter(|name| !is_label(name)).map(Rejection::Name));
             found.extend(action_rejections(container));
             found.extend(success_rejections(container));
             found.extend(port_rejections(container));
-            found.extend(required::small_schemes(container).map(Rejection::Scheme));
+            found.extend(required::small_schemes(container).map(|it| Rejection::Letters("scheme", it)));
+            let protocols = container.ports.iter().filter_map(|port| port.protocol.set());
+            found.extend(
+                protocols
+                    .filter(|it| ["tcp", "udp"].contains(&it.as_str()))
+                    .map(|it| Rejection::Letters("protocol", it)),
+            );
+            found.extend(container.env.iter().filter(|it| it.has_two_values).map(Rejection::TwoValues));
             found.extend(container.overrun.as_deref().map(|amounts| Rejection::Overrun(container, amounts)));
             found
         });
@@ -343,6 +366,13 @@ fn lacks<'c>(workload: WorkloadRef<'c>) -> Vec<Rejection<'c>> {
             // What the container has already is not what was meant.
             let is_free = |name: &&str| !container.volumes.iter().any(|used| used.value == **name);
             let near = nearest(volume, own().filter_map(Field::known).map(String::as_str).filter(is_free));
+            let is_alike = |name: &&str| {
+                containers().all(|it| it.volumes.iter().all(|used| used.value != **name))
+                    && name
+                        .split('-')
+                        .any(|word| ["script", "scripts", "config"].contains(&word) && volume.contains(word))
+            };
+            let near = near.or_else(|| own().filter_map(Field::known).map(String::as_str).find(is_alike));
             found.push(Rejection::NoVolume(container, volume, near));
             names.insert(volume);
         }

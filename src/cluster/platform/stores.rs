@@ -65,6 +65,8 @@ pub struct Missed<'c> {
     pub variable: Option<&'static str>,
     /// Whether that folder is in the volume, and the image covers it with one of its own.
     pub is_covered: bool,
+    /// Whether it is mounted where only earlier versions of the image write.
+    pub is_outdated: bool,
 }
 
 impl Store<'_> {
@@ -94,6 +96,14 @@ impl Store<'_> {
         let asked = self.container.readiness.as_ref().and_then(|probe| probe.action.as_ref());
         let Some(Action::Exec { command }) = asked.map(|action| &action.value) else { return false };
         command.iter().filter_map(Field::known).any(|word| word.contains(script))
+    }
+
+    /// Whether it gets all of its data from another server when it starts, as Bitnami's images are told to.
+    fn is_copy(&self) -> bool {
+        self.container
+            .env
+            .iter()
+            .any(|it| it.name == "POSTGRESQL_REPLICATION_MODE" && it.value.as_deref() == Some("slave"))
     }
 
     /// Whether its data are on a disk that the pod names itself, and that one node has at a time.
@@ -174,7 +184,7 @@ impl Cluster<'_> {
     pub fn store_in_pod<'c>(&'c self, workload: WorkloadRef<'c>) -> Option<Store<'c>> {
         let store = self.store_of(workload)?;
         let ends = match store.data {
-            Data::Nowhere(_) => !store.expendable && !workload.is_arbiter(),
+            Data::Nowhere(_) => !store.expendable && !workload.is_arbiter() && !store.is_copy(),
             Data::Missed(_) | Data::ByName(_) => true,
             Data::Shared { .. } | Data::Own | Data::Unknown => false,
         };
@@ -267,13 +277,22 @@ impl Cluster<'_> {
         };
         let volume = mount.volume.as_ref().and_then(volume_of);
         let covered = covered(&mount.path);
+        let moved = own.filter(|(image, own)| own.was_at(&mount.path, image)).map(|_| "a folder for its version");
         if volume.is_none_or(lasts)
-            && let Some(writes_to) = home_beside(&mount.path).or(covered)
+            && let Some(writes_to) = home_beside(&mount.path).or(covered).or(moved)
         {
-            let may_be_told =
-                names(container, &mount.path) || has_settings(container) || covered.is_some() && container.env_from;
+            let may_be_told = names(container, &mount.path)
+                || has_settings(container)
+                || covered.or(moved).is_some() && container.env_from;
             let variable = system.variables.first().map(String::as_str);
-            let missed = Missed { volume, mounted: &mount.path, writes_to, variable, is_covered: covered.is_some() };
+            let missed = Missed {
+                volume,
+                mounted: &mount.path,
+                writes_to,
+                variable,
+                is_covered: covered.is_some(),
+                is_outdated: moved.is_some(),
+            };
             return if may_be_told { Data::Unknown } else { Data::Missed(missed) };
         }
         if covered.is_some() || own.is_some_and(|(_, own)| own.has_below(&mount.path)) {
@@ -295,7 +314,7 @@ impl Cluster<'_> {
         };
         match volume.storage {
             _ if mount.by_pod => Data::Own,
-            _ if mount.read_only => Data::Unknown,
+            _ if mount.read_only || saves_nothing(container) && lasts(volume) => Data::Unknown,
             Storage::HostPath(_) if has_own_node() => Data::Own,
             Storage::Temporary => Data::Nowhere(Some(volume.place.place())),
             Storage::Files => Data::Unknown,
@@ -354,6 +373,7 @@ fn mounted_elsewhere<'c>(
         writes_to,
         variable,
         is_covered: false,
+        is_outdated: false,
     })
 }
 
@@ -445,6 +465,12 @@ fn is_called_for_data(path: &str) -> bool {
 fn is_within(path: &str, folder: &str) -> bool {
     let folder = folder.trim_end_matches('/');
     !folder.is_empty() && path.strip_prefix(folder).is_some_and(|rest| rest.is_empty() || rest.starts_with('/'))
+}
+
+/// Whether a Redis is told to write neither snapshots nor a log.
+fn saves_nothing(container: ContainerRef<'_>) -> bool {
+    let has = |flag, value| container.words().zip(container.words().skip(1)).any(|it| it == (Some(flag), Some(value)));
+    has("--save", "") && has("--appendonly", "no")
 }
 
 #[cfg(test)]

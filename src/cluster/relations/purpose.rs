@@ -105,7 +105,7 @@ impl Purpose {
             Self::Aside
         } else if is_variant
             || is_environment(stem)
-            || ["quickstart", "quick-start"].iter().any(|name| stem.ends_with(name))
+            || ["quickstart", "quick-start", "values-local"].iter().any(|name| stem.ends_with(name))
             || stem == "test"
             || stem.starts_with("test-")
             || stem.ends_with("-test")

@@ -59,6 +59,11 @@ impl Cluster<'_> {
             self.share_to_spare(budget).unwrap_or(Amount::Count(1)),
             self.without_minimum(budget)
         );
+        if only.is_some_and(|only| self.store_in_pod(only.workload).is_some()) {
+            return format!(
+                "first save its data and keep them on a volume, then write {amount}: so far they go with the pod"
+            );
+        }
         match only.and_then(|only| Some((self.more_pods(budget, only)?, only.workload))) {
             Some((more, workload)) => {
                 // What nobody calls looks for its work by itself.

@@ -90,6 +90,7 @@ impl Cluster<'_> {
         if is_grpc {
             format!("{add}: `grpc: {{port: {number}}}` if it has the gRPC health service, else {connect}")
         } else if is_fpm
+            || speaks_uwsgi(container)
             || !protocols().any(|protocol| protocol.starts_with("http")) && OTHER_PROTOCOLS.iter().any(is_other)
         {
             format!("{add}, such as {connect}")
@@ -191,6 +192,12 @@ fn request(container: ContainerRef<'_>, probe: &Probe) -> Option<(i64, String)> 
 fn work_port(container: &Container) -> Option<(&ContainerPort, i64)> {
     let mut ports = container.ports.iter().filter(|port| speaks(&port.protocol, "TCP") && is_for_work(port));
     ports.find_map(|port| Some((port, *port.port.known()?)))
+}
+
+/// Whether uWSGI is told a socket for its own protocol, and none for HTTP.
+fn speaks_uwsgi(container: ContainerRef<'_>) -> bool {
+    let has = |part| container.words().flatten().any(|word| word.contains(part));
+    has("uwsgi") && has("--socket") && !has("http")
 }
 
 /// The number on which a container gets what comes to a Service's port, and where it declares that.

@@ -371,6 +371,11 @@ impl Cluster<'_> {
             _ if !alone && self.may_have_one_ready(workload) => {
                 ("set `maxUnavailable: 1`, if pods that do not lead get Ready, too".to_owned(), None)
             }
+            // So far no new pod runs beside an old one.
+            _ if !alone && numbers.surge == 0 && (self.migrates(workload) || self.takes_one_version(workload)) => (
+                "set `maxUnavailable: 1`, if the old version works beside the new one, and on its data".to_owned(),
+                None,
+            ),
             None if !alone && (numbers.surge == 0 || self.may_lack_room(workload)) => one_less(),
             // Several pods may still go one by one.
             Some(_) if !alone => one_less(),

@@ -28,7 +28,12 @@ pub(super) fn settle<'f>(found: &mut [Instance], worlds: &[&World], file: impl F
     // Those whose numbers of pods may be nobody's.
     let mut uncounted: HashSet<&str> = HashSet::default();
     for (recipe, all) in &by_recipe {
-        let is_partial = |it: &&Rendering| it.is_chart && it.open.iter().any(Open::is_worked_out);
+        let goes_by_namespace = |it: &Rendering| {
+            !it.orders.is_empty()
+                && it.templates.iter().filter_map(|id| file(*id)?.whole_text()).any(counts_by_namespace)
+        };
+        let is_partial =
+            |it: &&Rendering| it.is_chart && (it.open.iter().any(Open::is_worked_out) || goes_by_namespace(it));
         uncounted.extend(all.iter().copied().filter(is_partial).map(|it| &*it.name));
         let Some(plain) = all.iter().find(|it| it.is_chart && values_of(&it.name).is_none()) else { continue };
         let is_own = plain.awaits_values && file(*recipe).is_some_and(|recipe| !recipe.is_published);
@@ -63,6 +68,15 @@ pub(super) fn settle<'f>(found: &mut [Instance], worlds: &[&World], file: impl F
             it.found.1.severity = Some(Severity::Info);
         }
     }
+}
+
+/// Whether a template compares its namespace, which is not known here, in the line of its `replicas` or right above.
+fn counts_by_namespace(template: &str) -> bool {
+    template.match_indices("eq .Release.Namespace").filter_map(|(at, _)| template.split_at_checked(at)).any(
+        |(before, behind)| {
+            before.lines().next_back().into_iter().chain(behind.lines().take(2)).any(|line| line.contains("replicas:"))
+        },
+    )
 }
 
 /// What the values are called that a chart is rendered with, besides its own.

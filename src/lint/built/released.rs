@@ -32,13 +32,13 @@ impl Project<'_> {
     /// fewer pods than a budget needs, or a canary that gets a budget for the same pods.
     pub(super) fn is_fix_met_beside(&self, world: &World, built: &Cluster<'_>, (rule, finding): &Found) -> bool {
         let has = |is_it: fn(&Body) -> bool| self.written_in(self.releases_of(world)).any(|it| is_it(&it.body));
+        let is_selected = |other| {
+            let mut selectors = built.services().map(|it| it.subject()).chain([finding.subject]);
+            selectors.any(|it| built.is_supplied(it, Absent::Pods, other))
+        };
         if ASK_FOR_BUDGET.contains(&rule.id) {
             has(|it| matches!(it, Body::Autoscaler(_)))
-                || self
-                    .releases_of(world)
-                    .flat_map(workloads)
-                    .filter(|it| is_other(world, it))
-                    .any(|it| built.is_supplied(finding.subject, Absent::Pods, it))
+                || self.releases_of(world).flat_map(workloads).filter(|it| is_other(world, it)).any(is_selected)
         } else {
             matches!(rule.group, Group::Rollout | Group::Replicas) && has(|it| matches!(it, Body::Quota(_)))
         }

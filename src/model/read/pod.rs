@@ -230,8 +230,9 @@ fn env_var(fields: &Fields<'_, '_>) -> Option<EnvVar> {
         None if value.is_unknown() => put_together(fields),
         None => None,
     };
+    let has_two_values = from.is_some() && value.known().is_some_and(|it| !it.is_empty());
     let value = if value.is_absent() && from.is_none() { Some(String::new()) } else { value.known().cloned() };
-    Some(EnvVar { name, value, source: source.map(Box::new), place: fields.place().span })
+    Some(EnvVar { name, value, source: source.map(Box::new), has_two_values, place: fields.place().span })
 }
 
 /// A value whose only placeholders are the kubelet's own.

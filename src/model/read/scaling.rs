@@ -91,15 +91,16 @@ pub(super) fn scaled_object(object: &Fields<'_, '_>) -> Autoscaler {
 
 fn trigger(fields: &Fields<'_, '_>) -> Trigger {
     let metadata = fields.fields("metadata", &CUSTOM);
-    // Source: keda.sh, the scalers for AWS SQS and RabbitMQ.
-    let ignores_work =
-        [("scaleOnInFlight", false), ("excludeUnacknowledged", true)].into_iter().find_map(|(key, so)| {
-            let is_so = |at: &At<'_>| match at.node.value() {
-                Value::Str(text) => text.to_ascii_lowercase().parse() == Ok(so),
-                value => value == Value::Bool(so),
-            };
-            metadata.as_ref()?.get(key).filter(is_so).map(At::place)
-        });
+    // Source: keda.sh, the scalers for AWS SQS, RabbitMQ and Azure Storage Queue.
+    let settings =
+        [("scaleOnInFlight", "false"), ("excludeUnacknowledged", "true"), ("queueLengthStrategy", "visibleonly")];
+    let ignores_work = settings.into_iter().find_map(|(key, so)| {
+        let is_so = |at: &At<'_>| match at.node.value() {
+            Value::Str(text) => text.eq_ignore_ascii_case(so),
+            value => so.parse().is_ok_and(|so| value == Value::Bool(so)),
+        };
+        metadata.as_ref()?.get(key).filter(is_so).map(At::place)
+    });
     Trigger { place: fields.place(), kind: fields.text("type"), ignores_work }
 }
 

@@ -88,7 +88,11 @@ pub(super) fn workload(kind: WorkloadKind, object: &Fields<'_, '_>, metadata: &M
         backoff_limit: job.as_ref().unwrap_or(&spec).int("backoffLimit"),
         parallelism: job.as_ref().unwrap_or(&spec).int("parallelism"),
         completions: job.as_ref().unwrap_or(&spec).int("completions"),
-        has_failure_policy: job.as_ref().unwrap_or(&spec).get("podFailurePolicy").is_some(),
+        has_failure_policy: job
+            .as_ref()
+            .unwrap_or(&spec)
+            .get("podFailurePolicy")
+            .is_some_and(|it| it.node.to_json().contains("Ignore")),
         claim_classes: spec.each("volumeClaimTemplates", &CUSTOM).iter().map(claim_class).collect(),
         claim_templates: spec.items("volumeClaimTemplates").len(),
         claim_names: claim_names(&spec),

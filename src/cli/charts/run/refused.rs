@@ -15,6 +15,9 @@ fn help_for(words: &str) -> Option<&'static str> {
     match words {
         "unexpected EOF" => Some("close each `if`, `range`, `with` and `define` by an `{{ end }}`"),
         "bad character U+002D '-'" => Some("no name may have a dash: read such a key by `index .Values \"a-key\"`"),
+        "undefined variable \"$labels\"" | "undefined variable \"$value\"" => {
+            Some("if it is for Prometheus, let Helm print it as a text: `{{ \"{{ $value }}\" }}`")
+        }
         _ => None,
     }
 }

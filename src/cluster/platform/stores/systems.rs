@@ -78,6 +78,11 @@ impl OwnVolume {
         self.before.is_none_or(|before| major.is_some_and(|major| major < before))
     }
 
+    /// Whether it was at a path, and the version of an image has it no more.
+    pub(super) fn was_at(&self, path: &str, image: &Image<'_>) -> bool {
+        !image.version().is_empty() && !self.is_in(image) && path.trim_end_matches('/') == self.folder
+    }
+
     /// Whether it hides what is mounted at a path. The runtime lets go of it only for a mount at the very same path.
     /// Source: containerd `internal/cri/server/container_create.go`, `volumeMounts`.
     pub(super) fn hides(&self, path: &str, image: &Image<'_>) -> bool {
