@@ -59,7 +59,7 @@
   runtime: java
   time: {flags: [-Dquarkus.shutdown.timeout], variables: [QUARKUS_SHUTDOWN_TIMEOUT], keys: [quarkus.shutdown.timeout]}
   delay: {flags: [-Dquarkus.shutdown.delay], variables: [QUARKUS_SHUTDOWN_DELAY], keys: [quarkus.shutdown.delay]}
-  no_delay: {variables: [QUARKUS_SHUTDOWN_DELAY_ENABLED], keys: [quarkus.shutdown.delay-enabled], is: "false"}
+  no_delay: {flags: [-Dquarkus.shutdown.delay-enabled], variables: [QUARKUS_SHUTDOWN_DELAY_ENABLED], keys: [quarkus.shutdown.delay-enabled], is: "false"}
   profile: {flags: [-Dquarkus.profile], variables: [QUARKUS_PROFILE], keys: [quarkus.profile], default: prod}
   profile_key: "%*."
   options: [JAVA_OPTS_APPEND, JDK_JAVA_OPTIONS, JAVA_TOOL_OPTIONS]

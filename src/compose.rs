@@ -30,6 +30,8 @@ pub struct Rendering {
     pub awaits_values: bool,
     /// Whether it is a chart that is applied with changes which are not in it, and may matter.
     pub is_amended: bool,
+    /// Whether values that it lacks may have another number of pods, or another budget.
+    pub is_uncounted: bool,
     /// The objects as YAML documents, those left out that no rule can ask for.
     pub text: String,
     /// The path at which a kustomization asks for it, if it is a part of one; see [`kustomize::chart_path`].
@@ -114,11 +116,6 @@ impl Open {
     /// The same, where it changes no other object.
     pub(crate) fn adding(place: Span, needs: impl Into<String>) -> Self {
         Self { only_adds: true, ..Self::new(place, needs) }
-    }
-
-    /// Whether it is values of a chart that a program works out, as in "Flux, for its variable `PODS`".
-    pub(crate) fn is_worked_out(&self) -> bool {
-        self.needs.contains(", for its ")
     }
 }
 

@@ -215,7 +215,9 @@ impl Plan {
     /// The files that have a say in it; none where there is no Helm.
     pub(super) fn files(&self) -> BTreeSet<PathBuf> {
         let files = |Planned { layout, given, .. }: &Planned| {
-            let files = layout.files().chain(given.all_files().map(PathBuf::as_path));
+            let files = layout
+                .files()
+                .chain(given.all_files().chain(given.twins.iter().map(|it| &it.file)).map(PathBuf::as_path));
             files.map(Path::to_owned).chain([layout.folder.join(CHART)]).collect::<Vec<PathBuf>>()
         };
         self.runs.iter().filter(|_| self.helm.is_some()).flat_map(files).collect()

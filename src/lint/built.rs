@@ -76,10 +76,11 @@ impl Project<'_> {
         let keeps = |world: &World| {
             !appliers.is_empty() && world.file.objects.iter().any(|object| keep_built(appliers, world, object))
         };
-        let mut by_text: BTreeMap<(u64, bool, bool), Vec<&World>> = BTreeMap::new();
+        let mut by_text: BTreeMap<(u64, [bool; 3]), Vec<&World>> = BTreeMap::new();
         for world in worlds.iter().filter(|world| world.file.objects.iter().any(Object::is_analysed)) {
             let is_beside_flux = self.worlds.is_some_and(|worlds| worlds.is_beside_flux(world));
-            by_text.entry((world.hash, keeps(world), is_beside_flux)).or_default().push(world);
+            let is_left_over = self.worlds.is_some_and(|worlds| self.is_left_over(worlds, world));
+            by_text.entry((world.hash, [keeps(world), is_beside_flux, is_left_over])).or_default().push(world);
         }
         (self.listener)(Step::Built(by_text.len()));
         let above = OnceLock::new();
@@ -218,13 +219,19 @@ impl Project<'_> {
             for (_, finding) in found.iter_mut().filter(|(rule, finding)| dropped::depends_on_applier(rule, finding)) {
                 self.tell_who_applies_built(finding, alike, locate::object_at(&first.file, finding.span));
             }
-            if first.rendering.is_chart {
-                found.retain(|it| !alike.iter().any(|world| self.is_answered_beside(world, &project.cluster, it)));
-                for it in found.iter_mut().filter(|(_, finding)| finding.repair.is_some()) {
-                    if alike.iter().any(|world| self.is_fix_met_beside(world, &project.cluster, it)) {
-                        it.1.repair = None;
+            for it in found.iter_mut().filter(|(_, finding)| finding.repair.is_some()) {
+                let is_met = |world: &&World| {
+                    if world.rendering.is_chart {
+                        self.is_fix_met_beside(world, &project.cluster, it)
+                    } else {
+                        fellows.meet_fix(world, &project.cluster, it)
                     }
+                };
+                if alike.iter().any(is_met) {
+                    it.1.repair = None;
                 }
+            }
+            if first.rendering.is_chart {
                 // Of two equal keys Helm takes either.
                 let repeated = found.iter_mut().filter(|(rule, _)| rule.id == "duplicate-key");
                 let repeated = repeated.filter(|(_, finding)| finding.severity == Some(Severity::Warning));
@@ -235,7 +242,8 @@ impl Project<'_> {
             let blames_patches = RULES.iter().any(|rule| rule.id == "patch-without-effect" && config.selects(rule));
             // Fixes of a chart are proven by rendering it again.
             let repaired = if first.rendering.is_chart { &[][..] } else { &found };
-            let shared: Vec<Shared> = carriers.iter().map(|carrier| Shared::new(carrier, repaired)).collect();
+            let shared: Vec<Shared> =
+                carriers.iter().map(|carrier| Shared::new(carrier, &project.cluster, repaired)).collect();
             let places = found.iter().map(|(_, finding)| finding.span);
             let located = locate::locate(places, |_| Some(&first.file), self.fields);
             for (found, (_, path, _)) in found.into_iter().zip(located) {
@@ -243,6 +251,7 @@ impl Project<'_> {
                 let reason = weigh::reason(&project.cluster, found.0, &found.1, &elsewhere);
                 let is_news = |(carrier, _): &(&Carrier<'_>, _)| {
                     !(blames_patches && carrier.is_left_by_patch(&found)
+                        || self.is_answered_beside(carrier.world, &project.cluster, &found)
                         || fellows.answer(carrier.world, &project.cluster, &found))
                 };
                 let carried = carriers.iter().zip(&shared).filter(is_news).map(|(carrier, shared)| {

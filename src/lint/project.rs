@@ -348,7 +348,7 @@ impl<'f> Project<'f> {
         }
     }
 
-    fn fate(&self, id: SourceId) -> Option<Fate> {
+    pub(super) fn fate(&self, id: SourceId) -> Option<Fate> {
         self.worlds.and_then(|worlds| worlds.fate(id))
     }
 

@@ -27,9 +27,11 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
             let finding = if is_quoted_number(name) {
                 lost.quoted()
             } else if let Some(mistake) = port_name_mistake(name) {
-                lost.refused(mistake)
-                    .label("no name that a port can have")
-                    .help("write the number of the container's port")
+                let Finding { help, repair, .. } = lost.absent(cluster, &candidates);
+                let help = help
+                    .filter(|_| repair.is_some())
+                    .unwrap_or_else(|| "write the number of the container's port".to_owned());
+                lost.refused(mistake).label("no name that a port can have").help(help).repair(repair)
             } else {
                 let finding = match (other, cluster.init_with_port(workload, name)) {
                     (Some(other), _) => lost.of_other_protocol(cluster, other),

@@ -69,7 +69,7 @@ fn values_that_a_program_works_out_may_unblock_a_budget() {
     let helmfile = |more: &str| format!("releases:\n- name: web\n  chart: charts/web\n{more}");
     for (path, order) in [
         ("order.yaml", release("  values:\n    pdb:\n      enabled: ${HA:=false}\n")),
-        ("order.yaml", application("parameters: [{name: pdb.enabled, value: '{{ .ha }}'}]")),
+        ("helmfile.yaml", helmfile("  values:\n  - pdb:\n      enabled: {{ .Values.ha }}\n")),
         ("order.yaml", application(r#"values: "host: {{.name}}.example.com\nreplicas: 3""#)),
         ("helmfile.yaml", helmfile("  values: [web.yaml.gotmpl]\n")),
         ("helmfile.yaml", helmfile("  inherit: [{template: default}]\n")),
@@ -92,6 +92,8 @@ fn an_autoscaler_beside_a_release_counts() {
     assert!(blocks(&project));
     write("apps/scaler.yaml", &autoscaler(3));
     assert!(!blocks(&project));
+    write("edge/order.yaml", &release("  values: {replicas: 1}\n"));
+    assert!(blocks(&project));
 }
 
 #[test]
@@ -124,7 +126,7 @@ fn no_budget_is_switched_on_that_may_block_or_be_the_second() {
 #[test]
 fn no_hook_reaches_a_release_that_it_would_harm() {
     let overlay = "helmGlobals: {chartHome: ../charts}\nhelmCharts: [{name: web}]\npatches:\n- target: {kind: Deployment}\n  \
-                   patch: '[{op: add, path: /spec/strategy, value: {type: Recreate}}]'\n";
+                   patch: '- {op: add, path: /spec/strategy, value: {type: Recreate}}'\n";
     let database = release("  values: {image: 'postgres:16', replicas: 1, pdb: {enabled: false}}\n");
     for (path, text) in [("apps/db.yaml", &*database), ("edge/kustomization.yaml", overlay)] {
         let Some((project, write)) = chart(3, true) else { return };
@@ -189,4 +191,20 @@ fn a_quota_beside_a_release_keeps_its_strategy() {
     assert!(diff(project.path(), "recreate-downtime").contains("RollingUpdate"));
     write("apps/quota.yaml", "apiVersion: v1\nkind: ResourceQuota\nmetadata: {name: all}\nspec: {hard: {pods: '3'}}\n");
     assert_eq!(diff(project.path(), "recreate-downtime"), "");
+}
+
+#[test]
+fn a_budget_blocks_whatever_else_is_worked_out() {
+    let helmfile =
+        |more: &str| format!("templates: {{all: {{wait: true}}}}\nreleases:\n- name: web\n  chart: charts/web\n{more}");
+    for (path, order) in [
+        ("order.yaml", release("  values:\n    DB_REPLICA_HOST: ${HOST}\n")),
+        ("order.yaml", application("valuesObject: {volumes: '{{ .Release.Name }}'}")),
+        ("helmfile.yaml", helmfile("  inherit: [{template: all}]\n")),
+        ("helmfile.yaml", helmfile("  values:\n{{ if .Values.a }}\n  - debug: true\n{{ end }}\n  - replicas: 1\n")),
+    ] {
+        let Some((project, write)) = chart(1, true) else { return };
+        write(path, &order);
+        assert!(blocks(&project), "{order}");
+    }
 }

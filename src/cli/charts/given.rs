@@ -38,6 +38,10 @@ pub(super) struct Given {
     pub(super) lacks: Vec<Open>,
     /// Whether it is changed in a way that may matter, by one of these.
     pub(super) is_amended: bool,
+    /// Whether these may have another number of pods, or another budget.
+    pub(super) is_uncounted: bool,
+    /// Other orders with the same values, which are not rendered again.
+    pub(super) twins: Vec<Order>,
     /// Whether it is one of too many to render, so that no fix is proven for it.
     pub(super) is_untried: bool,
     /// The path at which a kustomization asks for it.
@@ -107,7 +111,7 @@ impl Given {
 
     /// The files that order it: who applies it, and with what.
     pub(super) fn orders(&self) -> impl Iterator<Item = SourceId> {
-        let order = self.order.iter();
+        let order = self.order.iter().flat_map(|first| std::iter::once(first).chain(&self.twins));
         order.flat_map(|order| std::iter::once(order.source).chain(order.texts.iter().map(|(source, _)| *source)))
     }
 
@@ -142,6 +146,7 @@ pub(super) fn all<'f>(
         match all.iter_mut().find(|it| given.lacks.is_empty() && is_known(it)) {
             Some((_, known)) => {
                 known.is_installed = true;
+                known.twins.extend(given.order);
                 known.release = known.release.take().or(given.release);
             }
             None if wanted => {
@@ -170,7 +175,9 @@ pub(super) fn all<'f>(
                     [&*release.name, ""].iter().find_map(|name| patches.get(&((*kind).to_owned(), (*name).to_owned())));
                 if is_among_patches(Path::new(file.source().location()), texts) {
                     release.amend(release.chart.place, &format!("{program}, for its values in what this file patches"));
-                } else if let Some(patch) = patch {
+                    release.is_uncounted = true;
+                } else if let Some((patch, counts)) = patch {
+                    release.is_uncounted |= counts;
                     release.amend(release.chart.place, &format!("{program}, for its values in `{patch}`"));
                 }
             }
@@ -256,8 +263,8 @@ fn tops(file: &File) -> Vec<&Path> {
 const PATCHABLE: &[(&str, &str)] =
     &[("HelmRelease", "Flux"), ("ApplicationSet", "Argo CD"), ("Application", "Argo CD")];
 
-/// By the kind and the name of one of these, a file that patches it.
-fn patches<'f>(files: impl Iterator<Item = &'f File>, texts: &Texts) -> HashMap<(String, String), &'f str> {
+/// By the kind and the name of one of these, a file that patches it, and whether any patch may count its pods.
+fn patches<'f>(files: impl Iterator<Item = &'f File>, texts: &Texts) -> HashMap<(String, String), (&'f str, bool)> {
     let mut patches = HashMap::default();
     for file in files.filter(|file| {
         file.orders_charts() || file.decides_what_is_built() || is_kustomization(file.source().location())
@@ -265,7 +272,10 @@ fn patches<'f>(files: impl Iterator<Item = &'f File>, texts: &Texts) -> HashMap<
         let location = Path::new(file.source().location());
         let text = texts.read(location).ok().filter(|text| text.contains("HelmRelease") || text.contains("patches"));
         let names = text.iter().flat_map(|text| helm::patched_releases(text, &|path| texts.beside(location, path)));
-        patches.extend(names.map(|name| (name, file.source().path.as_str())));
+        for (name, counts) in names {
+            let known = patches.entry(name).or_insert(("", false));
+            *known = (file.source().path.as_str(), known.1 || counts);
+        }
     }
     patches
 }
@@ -306,6 +316,7 @@ fn config_maps(
             found.iter().find(|(_, path, _, text, _)| is_among_patches(path, texts) || text.contains("behavior:"))
         {
             release.amend(from.place, &format!("Flux, for its values in `{}`", name_of(path)));
+            release.is_uncounted = true;
         }
         match nearest {
             Some((_, path, _, _, Kept::File(way))) => {
@@ -369,7 +380,12 @@ fn given(release: Release, found: (Inline, Vec<(SourceId, String)>), ordering: &
     let Ordering { layout, top, file, text, is_only } = ordering;
     let source = file.source();
     let beside = Path::new(source.location()).parent().unwrap_or(top);
-    let mut given = Given { lacks: release.lacks, is_amended: release.is_amended, ..Given::default() };
+    let mut given = Given {
+        lacks: release.lacks,
+        is_amended: release.is_amended,
+        is_uncounted: release.is_uncounted,
+        ..Given::default()
+    };
     for way in release.files {
         let start = match way.start {
             Start::Top => top,

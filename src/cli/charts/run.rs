@@ -62,7 +62,7 @@ impl Run<'_> {
     /// What it comes to, as it was kept or by Helm.
     pub(super) fn render(&self) -> Option<Rendering> {
         let name = self.given.title(self.layout, self.here);
-        let (awaits_values, is_amended) = (!self.given.is_installed, self.given.is_amended);
+        let (awaits_values, &Given { is_amended, is_uncounted, .. }) = (!self.given.is_installed, self.given);
         if let Some(stray) = &self.layout.stray {
             let link = stray.strip_prefix(&self.layout.folder).unwrap_or(stray).display();
             return self.open(&name, None, format!("its files in the project: the link `{link}` leads out of it"));
@@ -71,7 +71,14 @@ impl Run<'_> {
         let kept = self.cache.map(|cache| (cache, self.key(&name, &files)));
         let known = kept.as_ref().and_then(|(cache, key)| kept::read(&cache.get(key)?, &files));
         if let Some(known) = known {
-            return Some(Rendering { name, part: self.given.part.clone(), awaits_values, is_amended, ..known });
+            return Some(Rendering {
+                name,
+                part: self.given.part.clone(),
+                awaits_values,
+                is_amended,
+                is_uncounted,
+                ..known
+            });
         }
         let (mut rendering, lasts) = match self.make(&name) {
             Ok(made) => made,
@@ -82,7 +89,8 @@ impl Run<'_> {
         }
         rendering.open.extend(self.given.lacks.iter().cloned());
         rendering.part.clone_from(&self.given.part);
-        (rendering.awaits_values, rendering.is_amended) = (awaits_values, is_amended);
+        (rendering.awaits_values, rendering.is_amended, rendering.is_uncounted) =
+            (awaits_values, is_amended, is_uncounted);
         if let Some((cache, key)) = kept.filter(|_| lasts)
             && let Some(bytes) = kept::write(&rendering, &files)
         {

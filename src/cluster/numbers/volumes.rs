@@ -11,9 +11,9 @@ pub(in crate::cluster) struct Volumes {
     /// Folders of a node.
     pub(in crate::cluster) of_nodes: Sort,
     /// File systems of a network.
-    of_network: Sort,
+    pub(super) of_network: Sort,
     /// The storage classes of all but these.
-    held_classes: HashSet<String>,
+    pub(super) held_classes: HashSet<String>,
 }
 
 /// Those of one sort.

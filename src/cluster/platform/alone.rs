@@ -255,7 +255,11 @@ fn elects(name: &str, value: &str) -> Option<bool> {
             && !name.contains("UNCLEAN")
     };
     let is_off = ["false", "0", "no", "off"].iter().any(|off| value.eq_ignore_ascii_case(off));
-    if is(NO_ELECTION) { Some(is_off) } else { (ELECTION.iter().any(|known| is(known)) || is_own()).then_some(!is_off) }
+    if is(NO_ELECTION) {
+        Some(is_off)
+    } else {
+        (ELECTION.iter().any(|known| is(known)) || is_off && is_own()).then_some(!is_off)
+    }
 }
 
 /// Whether a container's program is called as kubebuilder calls those that it makes, and builds without a shell.
@@ -302,6 +306,7 @@ fn is_embedded(value: &str) -> bool {
     // As .NET writes it.
     let source =
         ["Data Source=", "DataSource=", "Filename="].iter().find_map(|key| value.strip_prefix(key)?.split(';').next());
+    let source = source.filter(|_| !["Catalog", "Database=", "User I"].iter().any(|it| value.contains(it)));
     let value = source.unwrap_or(value);
     let is_of_server = value.starts_with("jdbc:") && value.contains("://");
     let is_file = source.is_some() || ["file:", "/", "./"].iter().any(|start| value.starts_with(start));

@@ -51,10 +51,17 @@ impl Cluster<'_> {
                 || name == "http-metrics"
                 || name == service.object.name()
         };
+        let is_no_exporter = || {
+            !self
+                .workloads_of_service(service)
+                .take(1)
+                .flat_map(|it| self.containers(it))
+                .any(|it| it.only_has_metrics())
+        };
         let routed = service.body.ports.first().filter(|port| {
             service.ports.len() == 1
                 && service.traffic_ports().next().is_none()
-                && port.name.known().is_none_or(is_of_application)
+                && port.name.known().map_or_else(is_no_exporter, is_of_application)
                 && self.routes_of(service).any(|route| !route.has_metrics)
         });
         service.body.traffic_ports().chain(routed)

@@ -233,12 +233,16 @@ impl Cluster<'_> {
     }
 
     /// Whether a port of the pods is for something else than what a Service asks for by a name: by what the two are called, or
-    /// because another port of the Service leads there already.
+    /// because another port leads there already: of the Service, or of one that does not open it to the outside.
     pub fn is_for_something_else(&self, service: Of<'_, Service>, name: &str, port: &ContainerPort) -> bool {
         let own = port.name.known().map_or("", String::as_str);
         let protocol = port.protocol.known().map_or("TCP", String::as_str);
         let leads_there = |other: &ServicePort| {
             speaks(&other.protocol, protocol) && other.target_port().is_some_and(|target| is_port(port, &target))
+        };
+        let is_kept_inside = || {
+            let mut others = self.workloads_of_service(service).take(1).flat_map(|it| self.services_of(it));
+            others.any(|it| !it.is_external() && it.ports.iter().any(leads_there))
         };
         let is_of_store = || ["amqp", "mongo", "mysql", "postgres", "redis"].iter().any(|it| own.ends_with(it));
         are_at_odds(name, own)
@@ -246,6 +250,7 @@ impl Cluster<'_> {
             || is_for_probes(own) && !is_for_probes(name)
             || is_for_keepers(own) && !is_for_keepers(name) && purpose(name) != purpose(own)
             || service.ports.iter().any(leads_there)
+            || service.is_external() && purpose(name).is_none() && is_kept_inside()
     }
 
     /// The port of that name that a workload's pods have for another protocol.

@@ -53,8 +53,15 @@ impl Purpose {
         if pairs.clone().any(|pair| matches!(pair, ("apps", "template") | (_, "_template"))) {
             return Self::Aside;
         }
+        let is_listed = pairs.clone().any(|(above, folder)| is_listed_trial(above, folder));
         let is_local = pairs.any(|(above, folder)| is_own_machine(folder) && is_one_of(above));
-        if is_local { Self::Lesson } else { Self::Use }
+        if is_local {
+            Self::Lesson
+        } else if is_listed {
+            Self::Trial
+        } else {
+            Self::Use
+        }
     }
 
     /// What is called a backup or a snapshot may as well make some. With a date it is one: `k8s.backup.20251024/web.yaml`,
@@ -118,16 +125,30 @@ impl Purpose {
     }
 }
 
-/// Those of some folders that tell what their manifests are for. Below production, some names are those of applications.
+/// Those of some folders that tell what their manifests are for. In production, some names are those of applications,
+/// and `overlays/test` is no input of a test.
 fn telling(folders: &str) -> impl Iterator<Item = &str> {
     let is_application = |folder: &str| match folder.split_once('-') {
         Some((first, last)) => [first, last].iter().any(|word| IN_APPLICATIONS.contains(word)) && first != "apps",
         None => APPLICATIONS.contains(&folder),
     };
-    let is_below_production = move |depth| folders.split('/').take(depth).any(is_for_users);
-    let all = folders.split('/').enumerate();
-    all.filter(move |(depth, folder)| !(is_application(folder) && is_below_production(*depth)))
-        .map(|(_, folder)| folder)
+    let is_of_production = move |depth, above| {
+        let reach = if matches!(above, "apps" | "services") { usize::MAX } else { depth };
+        folders.split('/').take(reach).any(is_for_users)
+    };
+    let all = std::iter::once("").chain(folders.split('/')).zip(folders.split('/')).enumerate();
+    all.filter_map(move |(depth, (above, folder))| {
+        let is_deployed = matches!(folder, "test" | "testing") && is_listed_trial(above, folder);
+        (!(is_deployed || is_application(folder) && is_of_production(depth, above))).then_some(folder)
+    })
+}
+
+/// Whether a folder in a list of environments is one without users, by any part of its name: `clusters/eks-stage-01`.
+fn is_listed_trial(above: &str, folder: &str) -> bool {
+    let mut parts = folder.split(['-', '_']).map(|part| part.trim_end_matches(char::is_numeric));
+    ["clusters", "environments", "envs", "overlays"].contains(&above)
+        && parts.any(|part| is_trial(part) || ["nonprod", "sit"].contains(&part))
+        && !is_for_users(folder)
 }
 
 /// What a folder or a namespace of a name is for, if that is not its use.
@@ -339,6 +360,10 @@ mod tests {
             ("apps/dapr-2/web.yaml", Purpose::Use),
             ("clusters/production/mail-archive/web.yaml", Purpose::Use),
             ("clusters/production/archive/web.yaml", Purpose::Aside),
+            ("apps/courses/overlays/prod/web.yaml", Purpose::Use),
+            ("clusters/eks-stage-01/web.yaml", Purpose::Trial),
+            ("clusters/prod-test-lab/web.yaml", Purpose::Use),
+            ("overlays/test/web.yaml", Purpose::Trial),
             ("prod/courses/web.yaml", Purpose::Use),
             ("courses/prod/web.yaml", Purpose::Lesson),
             ("prod/link-preview/web.yaml", Purpose::Use),

@@ -95,11 +95,20 @@ impl Cluster<'_> {
                         it.id != workload.id
                             && (it.is_replicated() || it.is_per_node() || it.kind == WorkloadKind::CronJob)
                     };
-                    let others = self.neighbours_of(workload.object).filter(is_other);
+                    let far = self.all_workloads().filter(|it| {
+                        it.object.namespace() == Some(namespace) && it.object.name() != workload.object.name()
+                    });
+                    let others = self.neighbours_of(workload.object).chain(far).filter(is_other);
                     let others: Vec<_> = others.filter_map(|other| self.template_of(other)).collect();
                     let is_own =
                         |(key, value): &(&str, &str)| others.iter().all(|it| it.labels.value(key) != Some(value));
-                    let own_label = workload.body.selector.iter().flat_map(Selector::wanted).find(is_own);
+                    let own_label = workload
+                        .body
+                        .selector
+                        .iter()
+                        .flat_map(Selector::wanted)
+                        .filter(is_own)
+                        .min_by_key(|(key, _)| key.ends_with("component"));
                     // Without a release, Helm takes `default`.
                     let is_of_chart = self.is_chart && namespace == "default";
                     let has_neighbours =

@@ -3,6 +3,7 @@
 use crate::cluster::platform::image::Image;
 use crate::cluster::platform::stores::{Data, Store};
 use crate::cluster::{Cluster, Need, WorkloadRef};
+use crate::finding::Subject;
 use crate::model::{Mount, PodTemplate, Storage};
 use crate::repair::Repair;
 
@@ -27,6 +28,11 @@ impl Cluster<'_> {
             || self.keeps_data_in_memory(workload)
             || workload.is_long_running() && self.may_lose_files(workload)
             || self.store_of(workload).is_some_and(|store| self.suffers_from_update(store))
+    }
+
+    /// Whether a second pod of a workload would have other data than the first, and seem to be its copy.
+    pub(crate) fn would_split_data(&self, workload: Subject) -> bool {
+        workload.object().and_then(|id| self.workload(id)).is_some_and(|it| self.has_costly_update(it))
     }
 
     fn suffers_from_update(&self, store: Store<'_>) -> bool {

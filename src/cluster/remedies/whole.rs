@@ -120,9 +120,12 @@ impl Cluster<'_> {
         !(gap || more && has_no_room() || waits || is_crowded)
     }
 
-    /// Whether a change makes new pods for which a quota has no room.
+    /// Whether a change makes new pods for which a quota has no room, or which have to pass the webhook of the old ones.
     fn starts_refused_update(&self, change: &Change) -> bool {
-        !self.lacks().is_empty() && self.updated_by(change).is_some_and(|it| !self.lacks_of(it).is_empty())
+        self.updated_by(change).is_some_and(|it| {
+            !self.lacks().is_empty() && !self.lacks_of(it).is_empty()
+                || self.blocks_itself(it) && self.drops_all(it, self.replicas_of(it).lowest.unwrap_or(1))
+        })
     }
 
     /// The workload whose pods a change replaces.

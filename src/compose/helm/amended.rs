@@ -55,12 +55,18 @@ pub fn is_example(values: &str) -> bool {
 /// Where charts keep such files.
 pub const FOLDERS_OF_VALUES: &[&str] = &["values", "env", "envs", "environments"];
 
-/// The first of some values that another program has yet to fill in, where that may change what rules look at. `above` is
+/// The first of some values that another program has yet to fill in, under a key that `tells`. `above` is
 /// the key that they are in.
-pub(super) fn unfilled<'v>(values: &'v Map<String, Json>, above: &str, mark: &str) -> Option<&'v str> {
+pub(super) fn unfilled<'v>(
+    values: &'v Map<String, Json>,
+    above: &str,
+    mark: &str,
+    tells: fn(&str) -> bool,
+) -> Option<&'v str> {
     values.iter().find_map(|(key, value)| match value {
-        Json::Object(inner) => unfilled(inner, key, mark),
-        Json::String(text) => {
+        Json::Object(inner) => unfilled(inner, key, mark, tells),
+        // A key in capitals is a variable of the program.
+        Json::String(text) if key.contains(char::is_lowercase) => {
             let is_switch = ["create", "enabled", "type"].contains(&key.as_str()) && tells(above);
             (text.contains(mark) && (tells(key) || is_switch)).then_some(text.as_str())
         }
@@ -72,6 +78,14 @@ pub(super) fn unfilled<'v>(values: &'v Map<String, Json>, above: &str, mark: &st
 pub(super) fn tells(text: &str) -> bool {
     let text = text.to_lowercase();
     TELLING.iter().any(|word| text.contains(word))
+}
+
+/// Whether it may change how many pods there are, or how many may go: by a key, or by naming more values.
+pub(super) fn counts_pods(text: &str) -> bool {
+    const WORDS: &[&str] =
+        &["autoscal", "available", "budget", "pdb", "replicacount", "replicas", "valuefiles", "valuesf"];
+    let text = text.to_lowercase();
+    WORDS.iter().any(|word| text.contains(word))
 }
 
 #[cfg(test)]

@@ -42,7 +42,10 @@ pub(super) fn of_set(root: Node<'_>, repository: &Repository<'_>) -> Vec<Release
     let more = (all.len() > MOST).then(|| template.span());
     let mut releases = Vec::new();
     for parameters in all.iter().take(MOST) {
-        releases.extend(of_argo(template, &|text| filled(text, parameters)));
+        for mut release in of_argo(template, &|text| filled(text, parameters)) {
+            release.note_expressions("Argo CD");
+            releases.push(release);
+        }
     }
     for release in &mut releases {
         let lacks = [

@@ -6,7 +6,7 @@ use serde_json::Map;
 
 use super::amended::tells;
 use super::appsets;
-use super::releases::{Fill, Release, Start, blank, filled, str_of, way};
+use super::releases::{Fill, Release, Start, at, blank, filled, str_of, way};
 use super::template::{Kind, pieces};
 use crate::compose::Open;
 use crate::yaml::{Node, Value};
@@ -66,7 +66,7 @@ pub(super) fn releases(root: Node<'_>, written: &str, environments: &mut Vec<Str
     for name in environments.iter().map(String::as_str).chain(environments.is_empty().then_some("default")) {
         let known = Map::from_iter([("Environment".to_owned(), serde_json::json!({ "Name": name }))]);
         let releases = root.get("releases").into_iter().flat_map(|entry| entry.value.items());
-        for release in releases.filter_map(|item| release(item, written, &|text| appsets::filled(text, &known))) {
+        for release in releases.filter_map(|item| release(root, item, written, &|text| appsets::filled(text, &known))) {
             if !found.contains(&release) {
                 found.push(release);
             }
@@ -75,7 +75,7 @@ pub(super) fn releases(root: Node<'_>, written: &str, environments: &mut Vec<Str
     found
 }
 
-fn release(item: Node<'_>, written: &str, fill: Fill<'_>) -> Option<Release> {
+fn release(root: Node<'_>, item: Node<'_>, written: &str, fill: Fill<'_>) -> Option<Release> {
     if item.get("installed").is_some_and(|entry| entry.value.value() == Value::Bool(false)) {
         return None;
     }
@@ -95,16 +95,28 @@ fn release(item: Node<'_>, written: &str, fill: Fill<'_>) -> Option<Release> {
     release.note_expressions("helmfile");
     for entry in item.entries() {
         let text = written.get(entry.key_span.start as usize..entry.value.span().end as usize).unwrap_or("");
-        let conditional = ["{{ if", "{{- if"].iter().find_map(|it| Some(text.split_once(it)?.1));
-        if entry.key == "inherit" {
-            release.lacks.push(Open::new(entry.key_span, "helmfile, for its inherited values"));
+        if entry.key == "inherit" && entry.value.items().any(|it| may_bring_values(root, it)) {
+            release.lack_values(entry.key_span, "helmfile, for its inherited values");
         } else if ["values", "set"].contains(&entry.key)
-            && conditional.is_some_and(|it| tells(it) || it.contains(".yaml"))
+            && conditional(text).any(|it| tells(it) || it.contains(".yaml"))
         {
-            release.lacks.push(Open::new(entry.key_span, "helmfile, for its values under a condition"));
+            release.lack_values(entry.key_span, "helmfile, for its values under a condition");
         }
     }
     Some(release)
+}
+
+/// Whether the template that an item of `inherit` names has values, or is written elsewhere.
+fn may_bring_values(root: Node<'_>, item: Node<'_>) -> bool {
+    let template = str_of(item, "template").and_then(|name| at(root, &["templates", name]));
+    template
+        .is_none_or(|it| it.entries().any(|it| ["values", "set", "inherit"].iter().any(|key| it.key.starts_with(key))))
+}
+
+/// What stands between each `if` of a text and the next `end`.
+fn conditional(text: &str) -> impl Iterator<Item = &str> {
+    let behind = ["{{ if", "{{- if"].into_iter().flat_map(|start| text.split(start).skip(1));
+    behind.filter_map(|it| it.split(" end ").next())
 }
 
 #[cfg(test)]

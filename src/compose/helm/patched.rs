@@ -1,6 +1,6 @@
 //! Patches that change with which values a chart is applied. They are recognised, and not applied.
 
-use super::amended::tells;
+use super::amended::{counts_pods, tells};
 use super::releases::{at, str_of, str_of_node};
 use crate::source::SourceId;
 use crate::yaml::{self, Node};
@@ -32,29 +32,29 @@ pub fn patches_in(text: &str, read: Read<'_>) -> Vec<Patch> {
     };
     let mut found = Vec::new();
     each_root(text, |root| {
-        found.extend(LISTS.iter().filter_map(|it| at(root, it)).flat_map(Node::items).filter_map(patch))
+        found.extend(LISTS.iter().filter_map(|it| at(root, it)).flat_map(Node::items).filter_map(patch));
     });
     found
 }
 
 /// The kinds and names of the objects whose values for a chart a file changes in a way that may matter: by its patches, or
-/// as a release without a chart. An empty name stands for all.
-pub fn patched_releases(text: &str, read: Read<'_>) -> Vec<(String, String)> {
+/// as a release without a chart. An empty name stands for all. Each comes with whether that may count its pods.
+pub fn patched_releases(text: &str, read: Read<'_>) -> Vec<((String, String), bool)> {
     let has_chart = |root: Node<'_>| {
         at(root, &["spec", "chart", "spec", "chart"]).or_else(|| at(root, &["spec", "chartRef"])).is_some()
     };
     let mut found = with_values(text, |root| str_of(root, "kind") == Some("HelmRelease") && !has_chart(root));
     for Patch { text, target, .. } in patches_in(text, read).into_iter().filter(|it| sets_values(&it.text)) {
-        found.extend(target.map_or_else(|| with_values(&text, |_| true), |target| vec![target]));
+        found.extend(target.map_or_else(|| with_values(&text, |_| true), |target| vec![(target, counts_pods(&text))]));
     }
     found
 }
 
-fn with_values(text: &str, counts: impl Fn(Node<'_>) -> bool) -> Vec<(String, String)> {
+fn with_values(text: &str, counts: impl Fn(Node<'_>) -> bool) -> Vec<((String, String), bool)> {
     let mut found = Vec::new();
     each_root(text, |root| {
         if counts(root) && at(root, &["spec"]).is_some_and(|spec| sets_values(&spec.to_json())) {
-            found.push((word(root, &["kind"]), word(root, &["metadata", "name"])));
+            found.push(((word(root, &["kind"]), word(root, &["metadata", "name"])), counts_pods(&root.to_json())));
         }
     });
     found

@@ -30,6 +30,8 @@ pub struct Release {
     pub lacks: Vec<Open>,
     /// Whether it is changed in a way that is not rendered here, and that may matter.
     pub is_amended: bool,
+    /// Whether what it lacks may have another number of pods, or another budget.
+    pub is_uncounted: bool,
     /// Its number, if it is a part of a kustomization.
     pub number: Option<usize>,
     /// The name that Helm gets for it.
@@ -162,11 +164,11 @@ pub(super) fn of_argo(root: Node<'_>, fill: Fill<'_>) -> Vec<Release> {
                 && values.value.text().contains("{{")
             {
                 release.amend(values.key_span, "Argo CD, for its values with expressions");
+                release.is_uncounted |= amended::counts_pods(values.value.text());
             }
         }
         let set = helm.and_then(|helm| helm.get("parameters")).into_iter().flat_map(|entry| entry.value.items());
         set.for_each(|item| release.inline.set(item, fill));
-        release.note_expressions("Argo CD");
         Some(release)
     };
     sources.filter_map(read).collect()
@@ -211,8 +213,8 @@ fn of_flux(root: Node<'_>) -> Option<Release> {
     }
     if let Some(values) = spec.get("values") {
         release.inline.add(values.value, &str::to_owned);
-        let unfilled = amended::unfilled(&release.inline.values, "", "${");
-        if let Some(name) = unfilled.and_then(|text| text.split_once("${")?.1.split([':', '}']).next()) {
+        let unfilled = release.unfilled("${");
+        if let Some(name) = unfilled.as_ref().and_then(|text| text.split_once("${")?.1.split([':', '}']).next()) {
             release.lacks.push(Open::new(values.key_span, format!("Flux, for its variable `{name}`")));
         }
     }
@@ -287,6 +289,7 @@ impl Release {
             inline: Inline::default(),
             lacks: Vec::new(),
             is_amended: false,
+            is_uncounted: false,
             number: None,
         }
     }
@@ -299,16 +302,28 @@ impl Release {
 
     /// Notes that its values have an expression that matters, and that only some program can fill in.
     pub(super) fn note_expressions(&mut self, program: &str) {
-        if amended::unfilled(&self.inline.values, "", "{{").is_some() {
+        if self.unfilled("{{").is_some() {
             self.lacks.push(Open::new(self.chart.place, format!("{program}, for its values with expressions")));
         }
+    }
+
+    /// The first of its values that matters and has a mark in it. Notes whether such a one counts pods.
+    fn unfilled(&mut self, mark: &str) -> Option<String> {
+        self.is_uncounted |= amended::unfilled(&self.inline.values, "", mark, amended::counts_pods).is_some();
+        amended::unfilled(&self.inline.values, "", mark, amended::tells).map(str::to_owned)
+    }
+
+    /// Notes that it has values which may say anything.
+    pub(super) fn lack_values(&mut self, place: Span, needs: &str) {
+        self.lacks.push(Open::new(place, needs));
+        self.is_uncounted = true;
     }
 
     /// Takes a file, unless only some program knows what it is called or what is in it.
     pub(super) fn file(&mut self, file: Way, program: &str) {
         let path = &file.path;
         if path.contains("{{") || path.contains("://") || path.ends_with(".gotmpl") {
-            self.lacks.push(Open::new(file.place, format!("{program}, for its values in `{path}`")));
+            self.lack_values(file.place, &format!("{program}, for its values in `{path}`"));
         } else {
             self.files.push(file);
         }

@@ -4,15 +4,13 @@ use foldhash::{HashMap, HashSet};
 
 use super::Instance;
 use crate::cluster::{Purpose, is_for_users};
+use crate::compose::Rendering;
 use crate::compose::helm::is_recipe;
-use crate::compose::{Open, Rendering};
 use crate::finding::Severity;
 use crate::lint::File;
+use crate::lint::project::Found;
 use crate::lint::worlds::world::World;
 use crate::source::SourceId;
-
-/// Rules whose findings mostly go with another number of pods.
-const BY_PODS: &[&str] = &["pdb-blocks-eviction", "single-replica"];
 
 /// Makes infos of what is only found with these. Errors stay where somebody may still install it so.
 pub(super) fn settle<'f>(found: &mut [Instance], worlds: &[&World], file: impl Fn(SourceId) -> Option<&'f File>) {
@@ -32,8 +30,7 @@ pub(super) fn settle<'f>(found: &mut [Instance], worlds: &[&World], file: impl F
             !it.orders.is_empty()
                 && it.templates.iter().filter_map(|id| file(*id)?.whole_text()).any(counts_by_namespace)
         };
-        let is_partial =
-            |it: &&Rendering| it.is_chart && (it.open.iter().any(Open::is_worked_out) || goes_by_namespace(it));
+        let is_partial = |it: &&Rendering| it.is_chart && (it.is_uncounted || goes_by_namespace(it));
         uncounted.extend(all.iter().copied().filter(is_partial).map(|it| &*it.name));
         let Some(plain) = all.iter().find(|it| it.is_chart && values_of(&it.name).is_none()) else { continue };
         let is_own = plain.awaits_values && file(*recipe).is_some_and(|recipe| !recipe.is_published);
@@ -62,12 +59,17 @@ pub(super) fn settle<'f>(found: &mut [Instance], worlds: &[&World], file: impl F
     for it in found {
         let is_idle = |name: &str| {
             idle.get(name).is_some_and(|most| it.severity() <= *most)
-                || BY_PODS.contains(&it.found.0.id) && uncounted.contains(name)
+                || uncounted.contains(name) && goes_with_more_pods(&it.found)
         };
         if it.built.roots.iter().all(|root| is_idle(&root.name)) {
             it.found.1.severity = Some(Severity::Info);
         }
     }
+}
+
+fn goes_with_more_pods((rule, finding): &Found) -> bool {
+    let blocks_always = || ["`maxUnavailable: 0", "`minAvailable: 100%"].iter().any(|it| finding.message.contains(it));
+    rule.id == "single-replica" || rule.id == "pdb-blocks-eviction" && !blocks_always()
 }
 
 /// Whether a template compares its namespace, which is not known here, in the line of its `replicas` or right above.

@@ -15,6 +15,7 @@ use crate::model::{Body, Object};
 /// What the findings of rules take for absent.
 const ASSUMED: &[(&str, Absent)] = &[
     ("autoscaler-target-missing", Absent::Target),
+    ("data-lost-with-node", Absent::Budget),
     ("missing-pdb", Absent::Budget),
     ("pdb-blocks-eviction", Absent::Autoscaler),
     ("pdb-blocks-eviction", Absent::Pods),
@@ -50,13 +51,34 @@ impl<'w> Fellows<'w> {
             return self.worlds.is_some_and(|worlds| worlds.is_completed_elsewhere(world, finding.span));
         }
         ASSUMED.iter().filter(|(id, _)| *id == rule.id).any(|(_, absent)| {
-            let others =
-                cluster.namespace_of_subject(finding.subject).and_then(|it| self.that_may_be(*absent)?.get(it));
-            let mut others = others.into_iter().flatten().take(MOST);
-            others.any(|(other, object)| {
-                cluster.is_supplied(finding.subject, *absent, object) && are_fellows(world, other)
-            })
+            self.have(world, cluster, finding.subject, *absent, |it| cluster.is_supplied(finding.subject, *absent, it))
         })
+    }
+
+    /// Whether the fix of a finding would add a budget that another kustomization has, or let its pods pass a webhook unasked.
+    pub(super) fn meet_fix(&self, world: &World, cluster: &Cluster<'_>, (rule, finding): &Found) -> bool {
+        let subject = finding.subject;
+        match rule.id {
+            "spread-counts-drained-nodes" => self
+                .have(world, cluster, subject, Absent::Budget, |it| cluster.is_supplied(subject, Absent::Budget, it)),
+            "webhook-blocks-itself" => {
+                cluster.all_workloads().any(|it| self.have(world, cluster, it.subject(), Absent::Pods, |_| true))
+            }
+            _ => false,
+        }
+    }
+
+    /// Whether one has such an object in the namespace of a subject.
+    fn have(
+        &self,
+        world: &World,
+        cluster: &Cluster<'_>,
+        subject: Subject,
+        kind: Absent,
+        is_it: impl Fn(&Object) -> bool,
+    ) -> bool {
+        let others = cluster.namespace_of_subject(subject).and_then(|it| self.that_may_be(kind)?.get(it));
+        others.into_iter().flatten().take(MOST).any(|(other, object)| is_it(object) && are_fellows(world, other))
     }
 
     /// A workload of another kustomization whose pods a new budget would select as well, such as a canary.

@@ -6,11 +6,11 @@ use foldhash::HashSet;
 use super::ASK_FOR_BUDGET;
 use crate::cluster::{Absent, Cluster};
 use crate::finding::Subject;
-use crate::lint::Project;
 use crate::lint::project::Found;
-use crate::lint::worlds::Worlds;
 use crate::lint::worlds::paths::folder_of;
 use crate::lint::worlds::world::World;
+use crate::lint::worlds::{Fate, Worlds};
+use crate::lint::{File, Project};
 use crate::model::{Body, Object};
 use crate::rule::Group;
 
@@ -20,27 +20,38 @@ impl Project<'_> {
         let supplies = |absent, other: &Object| built.is_supplied(finding.subject, absent, other);
         let answers = |release: &World| match rule.id {
             "service-selects-nothing" => self.released_beside(release).any(|it| supplies(Absent::Pods, it)),
-            _ => self.beside_orders(release).any(|it| supplies(Absent::Autoscaler, it)),
+            _ => {
+                self.orders_of(release)
+                    .map(|order| self.applied_with(order).any(|it| supplies(Absent::Autoscaler, it)))
+                    .min()
+                    == Some(true)
+            }
         };
         // Its own values alone stand for all of its releases.
         let by_all = || world.rendering.orders.is_empty() && self.releases_of(world).map(answers).min() == Some(true);
-        ["pdb-blocks-eviction", "service-selects-nothing", "single-replica"].contains(&rule.id)
+        world.rendering.is_chart
+            && ["pdb-blocks-eviction", "service-selects-nothing", "single-replica"].contains(&rule.id)
             && (answers(world) || by_all())
     }
 
     /// Whether the fix of such a finding may meet something beside any release of the chart: a quota, an autoscaler that leaves
     /// fewer pods than a budget needs, or a canary that gets a budget for the same pods.
     pub(super) fn is_fix_met_beside(&self, world: &World, built: &Cluster<'_>, (rule, finding): &Found) -> bool {
-        let has = |is_it: fn(&Body) -> bool| self.written_in(self.releases_of(world)).any(|it| is_it(&it.body));
+        let has = |is_it: &dyn Fn(&Body) -> bool| self.written_in(self.releases_of(world)).any(|it| is_it(&it.body));
+        let scales_it = |body: &Body| {
+            let Body::Autoscaler(autoscaler) = body else { return false };
+            let target = autoscaler.target.as_ref().and_then(|target| target.name.known());
+            target.is_none_or(|name| self.releases_of(world).flat_map(workloads).any(|it| it.name() == name))
+        };
         let is_selected = |other| {
             let mut selectors = built.services().map(|it| it.subject()).chain([finding.subject]);
             selectors.any(|it| built.is_supplied(it, Absent::Pods, other))
         };
         if ASK_FOR_BUDGET.contains(&rule.id) {
-            has(|it| matches!(it, Body::Autoscaler(_)))
+            has(&scales_it)
                 || self.releases_of(world).flat_map(workloads).filter(|it| is_other(world, it)).any(is_selected)
         } else {
-            matches!(rule.group, Group::Rollout | Group::Replicas) && has(|it| matches!(it, Body::Quota(_)))
+            matches!(rule.group, Group::Rollout | Group::Replicas) && has(&limits_pods)
         }
     }
 
@@ -87,9 +98,25 @@ impl Project<'_> {
             .filter(move |other| is_other(world, other))
     }
 
+    /// Those objects in the folder of an order that are applied with it, to its namespace.
+    fn applied_with<'s>(&'s self, order: &'s File) -> impl Iterator<Item = &'s Object> {
+        let is_beside = move |file: &&File| {
+            file.source.folder() == order.source.folder() && self.fate(file.id) != Some(Fate::LeftOut)
+        };
+        let text = order.whole_text().filter(|text| text.contains("amespace: "));
+        let is_there = move |name: &str| text.is_none_or(|text| text.contains(&format!("amespace: {name}")));
+        self.files()
+            .filter(is_beside)
+            .flat_map(|file| &file.objects)
+            .filter(move |it| it.namespace().is_none_or(is_there))
+    }
+
+    fn orders_of<'s>(&'s self, world: &'s World) -> impl Iterator<Item = &'s File> {
+        world.rendering.orders.iter().filter(|_| world.rendering.is_chart).filter_map(|id| self.file(*id))
+    }
+
     fn folders_of_orders<'s>(&'s self, world: &'s World) -> impl Iterator<Item = &'s str> {
-        let orders = world.rendering.orders.iter().filter(|_| world.rendering.is_chart);
-        orders.filter_map(|id| self.file(*id)).map(|file| folder_of(file.source.location()))
+        self.orders_of(world).map(|file| folder_of(file.source.location()))
     }
 
     fn charts(&self) -> impl Iterator<Item = &World> {
@@ -103,4 +130,9 @@ fn workloads(world: &World) -> impl Iterator<Item = &Object> {
 
 fn is_other(world: &World, workload: &Object) -> bool {
     workloads(world).all(|own| own.name() != workload.name())
+}
+
+fn limits_pods(body: &Body) -> bool {
+    let is_of_pods = |name: &str| ["pods", "cpu", "memory", "gpu", "-storage"].iter().any(|end| name.ends_with(end));
+    matches!(body, Body::Quota(quota) if quota.hard.is_empty() || quota.hard.iter().any(|(name, _)| is_of_pods(name)))
 }

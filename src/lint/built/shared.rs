@@ -6,14 +6,19 @@ use std::ops::Range;
 use foldhash::HashMap;
 
 use super::carry::Carrier;
-use crate::cluster::GRACE;
+use crate::cluster::{Cluster, GRACE};
 use crate::compose::places::Piece;
 use crate::lint::project::Found;
 use crate::repair::{Applicability, Change, Repair, Target};
 use crate::source::Span;
 
-/// By their places in the files, the lines that rules would change.
-pub(super) struct Shared(HashMap<Span, Vec<Wanted>>);
+/// The lines that rules would change.
+pub(super) struct Shared {
+    /// By their places in the files.
+    lines: HashMap<Span, Vec<Wanted>>,
+    /// Whether all may get more time to stop: there is no Job, which has to be created anew, and no update costs data.
+    bear_grace: bool,
+}
 
 /// What one rule wants of a line.
 struct Wanted {
@@ -26,7 +31,7 @@ struct Wanted {
 
 impl Shared {
     /// `found` is all that rules have found in the text of the carrier's world.
-    pub(super) fn new(carrier: &Carrier<'_>, found: &[Found]) -> Self {
+    pub(super) fn new(carrier: &Carrier<'_>, cluster: &Cluster<'_>, found: &[Found]) -> Self {
         let mut lines: HashMap<Span, Vec<Wanted>> = HashMap::default();
         for (rule, repair) in found.iter().filter_map(|(rule, finding)| Some((rule.id, finding.repair.as_ref()?))) {
             for Piece { start, end, place, .. } in changed(carrier, repair) {
@@ -47,25 +52,25 @@ impl Shared {
                 wanted.limit = wanted.limit.filter(|_| is_meant);
             }
         }
-        Self(lines)
+        let bear_grace = lines.values().flatten().any(|wanted| wanted.limit.is_none())
+            && cluster.all_workloads().all(|it| it.object.kind.value != "Job" && !cluster.has_costly_update(it));
+        Self { lines, bear_grace }
     }
 
     /// How far a rule's repair of the text may be made in the files.
     pub(super) fn allows(&self, carrier: &Carrier<'_>, rule: &str, repair: &Repair) -> Option<Applicability> {
-        let all = changed(carrier, repair).filter_map(|piece| self.0.get(&piece.place)).flatten();
+        let all = changed(carrier, repair).filter_map(|piece| self.lines.get(&piece.place)).flatten();
         let limits = all.filter(|wanted| wanted.rule == rule).map(|wanted| wanted.limit);
-        // More time to stop harms nobody else, but for a Job, which has to be created anew.
         let is_grace = |change: &Change| matches!(change, Change::Set { at, .. } if at.path.last().is_some_and(|key| key == GRACE));
-        let has_job = || carrier.world.file.objects.iter().any(|object| object.kind.value == "Job");
         let least = || {
-            (repair.changes.iter().all(is_grace) && !has_job())
+            (repair.changes.iter().all(is_grace) && self.bear_grace)
                 .then_some(Applicability::Unsafe.min(repair.applicability))
         };
         limits.fold(Some(repair.applicability), Ord::min).or_else(least)
     }
 }
 
-/// What a repair changes in the text: values, and mappings that get a field.
+/// What a repair changes in the text: values, mappings that get a field, and objects that get another one behind them.
 fn changed<'r>(carrier: &'r Carrier<'_>, repair: &'r Repair) -> impl Iterator<Item = Piece> {
     let innermost = |Target { base, path }: &Target| {
         let mut inner = carrier.piece(*base)?;
@@ -82,6 +87,7 @@ fn changed<'r>(carrier: &'r Carrier<'_>, repair: &'r Repair) -> impl Iterator<It
         | Change::Replace { at, .. }
         | Change::Move { at, .. }
         | Change::Splice { at, .. } => innermost(at),
-        Change::Append { .. } | Change::Uncomment { .. } => None,
+        Change::Append { after, .. } => carrier.piece(*after),
+        Change::Uncomment { .. } => None,
     })
 }

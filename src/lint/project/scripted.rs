@@ -57,10 +57,15 @@ fn done_instead(diagnostic: &Diagnostic, repositories: &Repositories, source: &S
     })
 }
 
-/// A base is only judged in its overlays. Where it runs by itself, it may not bear as many pods at once as they do.
+/// A base is only judged in its overlays. Where it runs by itself, it may not bear as many pods at once as they do, or
+/// have its data in the pod.
 fn applies_base(diagnostic: &Diagnostic, repositories: &Repositories, source: &Source) -> Option<String> {
-    let built =
-        diagnostic.built.as_ref().filter(|_| matches!(diagnostic.rule.group, Group::Replicas | Group::Rollout))?;
+    let may_have_data =
+        || !matches!(diagnostic.rule.group, Group::Input | Group::Budgets) && source.text.contains("emptyDir");
+    let built = diagnostic
+        .built
+        .as_ref()
+        .filter(|_| matches!(diagnostic.rule.group, Group::Replicas | Group::Rollout) || may_have_data())?;
     let is_it = |line: &str| {
         let folder = line.split_once("apply -k ").and_then(|(_, rest)| rest.split_whitespace().next());
         folder.map(|folder| folder.trim_matches(['"', '.', '/'])).is_some_and(|folder| {

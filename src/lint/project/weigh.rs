@@ -16,7 +16,9 @@ pub(in crate::lint) fn weigh(cluster: &Cluster, rule: &Rule, finding: &mut Findi
     grade(cluster, rule, finding, elsewhere);
     // Among many workloads some have to be alone, and no manifest says so.
     let is_info = finding.severity.unwrap_or(rule.severity) == Severity::Info;
-    if ADD_A_POD.contains(&rule.id) && is_info && cluster.has_many_workloads() {
+    if ADD_A_POD.contains(&rule.id)
+        && (is_info && cluster.has_many_workloads() || cluster.would_split_data(finding.subject))
+    {
         finding.repair = None;
     }
     if rule.group != Group::Input && finding.repair.is_some() && cluster.is_unchangeable(finding.subject) {

@@ -51,7 +51,7 @@ impl Cluster<'_> {
         let is_external = |other: &Object| matches!(&other.body, Body::Service(it) if it.is_external());
         service.kind.is_absent()
             && (self.purposes.is_called_patch(service.object.span)
-                || service.lacks_ports && !service.external_traffic_policy.is_absent()
+                || service.lacks_ports && self.workloads_of_service(service).next().is_none()
                 || self.objects_called("Service", service.object.name()).any(is_external))
     }
 }
