@@ -1,7 +1,7 @@
 //! What to change: the repairs that several rules want, in terms of the fields of a manifest.
 
 mod budgets;
-mod costly;
+pub(super) mod costly;
 mod delays;
 pub(super) mod evictions;
 mod exec;

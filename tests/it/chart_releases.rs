@@ -208,3 +208,15 @@ fn a_budget_blocks_whatever_else_is_worked_out() {
         assert!(blocks(&project), "{order}");
     }
 }
+
+#[test]
+fn a_budget_beside_one_release_does_not_guard_its_twin() {
+    let Some((project, write)) = chart(3, false) else { return };
+    let is_missed = || severities(&project, "missing-pdb").iter().any(|it| it == "warning");
+    write("eu/order.yaml", &own_release());
+    write("eu/budget.yaml", &format!("{BUDGET_OF_WEB}  maxUnavailable: 1\n"));
+    assert!(!is_missed());
+    write("us/order.yaml", &own_release());
+    assert!(is_missed());
+    assert_eq!(diff(project.path(), "missing-pdb"), "");
+}

@@ -264,6 +264,9 @@ impl Run<'_> {
                 .map(u8::from),
         );
         all.add(format!("{:?}", self.given.inline()));
+        for twin in &self.given.twins {
+            all.add(twin.file.as_os_str().as_encoded_bytes());
+        }
         for file in self.given.texts() {
             all.add(file.text);
             all.add(format!("{:?}", file.set));

@@ -58,7 +58,12 @@ impl Cluster<'_> {
                 containers.any(|container| declares(container, port))
             };
             let answers = |workload: &&WorkloadRef<'c>| {
-                let is_probed = || self.containers(**workload).any(|it| probes(it, &target));
+                // A worker may be probed there, too.
+                let is_probed = || {
+                    is_called_after(service, **workload)
+                        && !self.declares_ports(**workload)
+                        && self.containers(**workload).any(|it| probes(it, &target))
+                };
                 workload.is_long_running() && (has(**workload) || matches!(target, PortRef::Number(_)) && is_probed())
             };
             let is_rival =
@@ -91,7 +96,14 @@ impl Cluster<'_> {
             })?;
             // Two variants of one workload are never there together.
             let variants = workload.object.name() == rightful.object.name() && workload.kind == rightful.kind;
-            if variants {
+            // Neither declares the port then, and the same program listens on the same ones.
+            let runs_the_same = || {
+                let first = self.containers(*workload).zip(self.containers(*rightful)).next();
+                first.is_some_and(|(own, theirs)| {
+                    own.repository() == theirs.repository() && own.words().eq(theirs.words())
+                })
+            };
+            if variants || workload.is_long_running() && !has(*rightful) && runs_the_same() {
                 return None;
             }
             let why = if has(*workload) { Strangeness::Job } else { Strangeness::NoPort };

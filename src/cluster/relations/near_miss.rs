@@ -116,9 +116,13 @@ impl Cluster<'_> {
                     };
                     // A second Service for the same pods is as good as the first one, if only a letter is wrong.
                     // Nobody makes the same slip in its name.
+                    let is_plural =
+                        actual.as_ref().is_some_and(|it| it.trim_end_matches('s') == wanted.trim_end_matches('s'));
+                    let is_called_so = service.object.name() == wanted
+                        || !is_plural && without_kind(service.object.name()) == without_kind(wanted);
                     let is_slip = actual.as_ref().is_some_and(|actual| {
                         is_misspelled(wanted, actual) || is_slip_for(service.object, wanted, actual)
-                    }) && without_kind(service.object.name()) != without_kind(wanted)
+                    }) && !is_called_so
                         || named_by.is_some();
                     // No operator makes pods for a word that the Service's own name spells otherwise.
                     let is_sure = is_slip && actual.as_ref().is_some_and(|it| is_slip_for(service.object, wanted, it));

@@ -242,7 +242,7 @@ impl Cluster<'_> {
         };
         let is_kept_inside = || {
             let mut others = self.workloads_of_service(service).take(1).flat_map(|it| self.services_of(it));
-            others.any(|it| !it.is_external() && it.ports.iter().any(leads_there))
+            others.any(|it| !it.is_external() && !it.is_headless() && it.ports.iter().any(leads_there))
         };
         let is_of_store = || ["amqp", "mongo", "mysql", "postgres", "redis"].iter().any(|it| own.ends_with(it));
         are_at_odds(name, own)
@@ -250,7 +250,10 @@ impl Cluster<'_> {
             || is_for_probes(own) && !is_for_probes(name)
             || is_for_keepers(own) && !is_for_keepers(name) && purpose(name) != purpose(own)
             || service.ports.iter().any(leads_there)
-            || service.is_external() && purpose(name).is_none() && is_kept_inside()
+            || service.is_external()
+                && purpose(name).is_none()
+                && strsim::osa_distance(name, own) > 2
+                && is_kept_inside()
     }
 
     /// The port of that name that a workload's pods have for another protocol.

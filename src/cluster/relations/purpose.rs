@@ -53,7 +53,7 @@ impl Purpose {
         if pairs.clone().any(|pair| matches!(pair, ("apps", "template") | (_, "_template"))) {
             return Self::Aside;
         }
-        let is_listed = pairs.clone().any(|(above, folder)| is_listed_trial(above, folder));
+        let is_listed = pairs.clone().any(|(above, folder)| is_listed_trial(above, folder)) && !is_for_users(folders);
         let is_local = pairs.any(|(above, folder)| is_own_machine(folder) && is_one_of(above));
         if is_local {
             Self::Lesson
@@ -133,12 +133,14 @@ fn telling(folders: &str) -> impl Iterator<Item = &str> {
         None => APPLICATIONS.contains(&folder),
     };
     let is_of_production = move |depth, above| {
-        let reach = if matches!(above, "apps" | "services") { usize::MAX } else { depth };
-        folders.split('/').take(reach).any(is_for_users)
+        let mut below = folders.split('/').skip(depth + 1).skip_while(|it| matches!(*it, "envs" | "overlays"));
+        folders.split('/').take(depth).any(is_for_users)
+            || matches!(above, "apps" | "services") && below.next().is_some_and(is_for_users)
     };
     let all = std::iter::once("").chain(folders.split('/')).zip(folders.split('/')).enumerate();
     all.filter_map(move |(depth, (above, folder))| {
-        let is_deployed = matches!(folder, "test" | "testing") && is_listed_trial(above, folder);
+        let is_deployed =
+            matches!(folder, "test" | "testing") && is_listed_trial(above, folder) && !is_for_users(folders);
         (!(is_deployed || is_application(folder) && is_of_production(depth, above))).then_some(folder)
     })
 }
@@ -148,7 +150,6 @@ fn is_listed_trial(above: &str, folder: &str) -> bool {
     let mut parts = folder.split(['-', '_']).map(|part| part.trim_end_matches(char::is_numeric));
     ["clusters", "environments", "envs", "overlays"].contains(&above)
         && parts.any(|part| is_trial(part) || ["nonprod", "sit"].contains(&part))
-        && !is_for_users(folder)
 }
 
 /// What a folder or a namespace of a name is for, if that is not its use.
@@ -363,6 +364,8 @@ mod tests {
             ("apps/courses/overlays/prod/web.yaml", Purpose::Use),
             ("clusters/eks-stage-01/web.yaml", Purpose::Trial),
             ("clusters/prod-test-lab/web.yaml", Purpose::Use),
+            ("overlays/our-dev-portal/production/web.yaml", Purpose::Use),
+            ("apps/docs/content/production/web.yaml", Purpose::Trial),
             ("overlays/test/web.yaml", Purpose::Trial),
             ("prod/courses/web.yaml", Purpose::Use),
             ("courses/prod/web.yaml", Purpose::Lesson),

@@ -23,7 +23,7 @@ impl Cluster<'_> {
     }
 
     /// Whether each update of a workload is such a one.
-    pub fn has_costly_update(&self, workload: WorkloadRef<'_>) -> bool {
+    pub(crate) fn has_costly_update(&self, workload: WorkloadRef<'_>) -> bool {
         self.store_in_pod(workload).is_some()
             || self.keeps_data_in_memory(workload)
             || workload.is_long_running() && self.may_lose_files(workload)
@@ -60,6 +60,11 @@ impl Cluster<'_> {
             || self.containers(workload).filter_map(|it| it.container.image()).any(queues_mail)
                 && !self.has_data(workload)
     }
+}
+
+/// Whether a path is called as one with files that somebody would miss.
+pub(crate) fn names_data(path: &str) -> bool {
+    path.split(|it: char| !it.is_alphanumeric()).any(|word| OF_DATA.contains(&word) || OF_QUEUES.contains(&word))
 }
 
 fn queues_mail(image: &str) -> bool {

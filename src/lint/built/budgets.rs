@@ -20,7 +20,7 @@ impl Project<'_> {
         let releases = |world: &World| -> Vec<&str> {
             world.rendering.orders.iter().filter_map(|id| self.file(*id)).flat_map(File::names).collect()
         };
-        let is_beside = |world: &&World| built.may_be_guarded_by(subject, &releases(world), self.beside_orders(world));
+        let is_beside = |world: &&World| self.is_guarded_beside(world, built, subject, &releases(world));
         let loose = || {
             let mut charts = alike.iter().filter(|world| world.rendering.is_chart);
             self.file(charts.find_map(|it| self.cluster.loose_guard_of(built, subject, &releases(it)))?.span.source)

@@ -1,6 +1,8 @@
 //! What is applied beside a release of a chart: plain objects in the folder of its order, and other releases. That takes
 //! findings or their fixes away, and brings none.
 
+use std::cell::LazyCell;
+
 use foldhash::HashSet;
 
 use super::ASK_FOR_BUDGET;
@@ -20,15 +22,16 @@ impl Project<'_> {
         let supplies = |absent, other: &Object| built.is_supplied(finding.subject, absent, other);
         let answers = |release: &World| match rule.id {
             "service-selects-nothing" => self.released_beside(release).any(|it| supplies(Absent::Pods, it)),
-            _ => {
-                self.orders_of(release)
-                    .map(|order| self.applied_with(order).any(|it| supplies(Absent::Autoscaler, it)))
-                    .min()
-                    == Some(true)
-            }
+            _ => each_of_some(self.orders_of(release), |order| {
+                self.applied_with(order).any(|it| supplies(Absent::Autoscaler, it))
+            }),
         };
-        // Its own values alone stand for all of its releases.
-        let by_all = || world.rendering.orders.is_empty() && self.releases_of(world).map(answers).min() == Some(true);
+        // Values that nobody installs it with stand for all of its releases.
+        let by_all = || {
+            world.rendering.orders.is_empty()
+                && world.rendering.awaits_values
+                && each_of_some(self.releases_of(world), answers)
+        };
         world.rendering.is_chart
             && ["pdb-blocks-eviction", "service-selects-nothing", "single-replica"].contains(&rule.id)
             && (answers(world) || by_all())
@@ -38,10 +41,12 @@ impl Project<'_> {
     /// fewer pods than a budget needs, or a canary that gets a budget for the same pods.
     pub(super) fn is_fix_met_beside(&self, world: &World, built: &Cluster<'_>, (rule, finding): &Found) -> bool {
         let has = |is_it: &dyn Fn(&Body) -> bool| self.written_in(self.releases_of(world)).any(|it| is_it(&it.body));
+        let names =
+            LazyCell::new(|| self.releases_of(world).flat_map(workloads).map(Object::name).collect::<HashSet<_>>());
         let scales_it = |body: &Body| {
             let Body::Autoscaler(autoscaler) = body else { return false };
             let target = autoscaler.target.as_ref().and_then(|target| target.name.known());
-            target.is_none_or(|name| self.releases_of(world).flat_map(workloads).any(|it| it.name() == name))
+            target.is_none_or(|name| names.contains(name.as_str()))
         };
         let is_selected = |other| {
             let mut selectors = built.services().map(|it| it.subject()).chain([finding.subject]);
@@ -70,11 +75,21 @@ impl Project<'_> {
             .map(|it| &*it.rendering.name)
     }
 
-    /// What is written in the folders of the files that order a chart.
-    pub(super) fn beside_orders<'s>(&'s self, world: &'s World) -> impl Iterator<Item = &'s Object> {
-        self.written_in(std::iter::once(world))
+    /// Whether each order of a chart has a budget beside it that may guard a workload, whose releases have some names.
+    pub(super) fn is_guarded_beside(
+        &self,
+        world: &World,
+        built: &Cluster<'_>,
+        workload: Subject,
+        releases: &[&str],
+    ) -> bool {
+        each_of_some(self.orders_of(world), |order| {
+            let beside = self.files().filter(|file| file.source.folder() == order.source.folder());
+            built.may_be_guarded_by(workload, releases, beside.flat_map(|file| &file.objects))
+        })
     }
 
+    /// What is written in the folders of the files that order some charts.
     fn written_in<'s>(&'s self, worlds: impl Iterator<Item = &'s World>) -> impl Iterator<Item = &'s Object> {
         let folders: HashSet<&str> = worlds.flat_map(|world| self.folders_of_orders(world)).collect();
         let files = (!folders.is_empty()).then(|| self.files()).into_iter().flatten();
@@ -88,12 +103,11 @@ impl Project<'_> {
         self.charts().filter(move |it| !it.rendering.orders.is_empty() && chart(it) == chart(world))
     }
 
-    /// The workloads of other names that are ordered in these folders.
+    /// The workloads of other names that are ordered in the folders of a world's orders.
     fn released_beside<'s>(&'s self, world: &'s World) -> impl Iterator<Item = &'s Object> {
-        self.folders_of_orders(world)
-            .flat_map(move |there| {
-                self.charts().filter(move |other| self.folders_of_orders(other).any(|it| it == there))
-            })
+        let folders: HashSet<&str> = self.folders_of_orders(world).collect();
+        self.charts()
+            .filter(move |other| self.folders_of_orders(other).any(|it| folders.contains(it)))
             .flat_map(workloads)
             .filter(move |other| is_other(world, other))
     }
@@ -112,7 +126,13 @@ impl Project<'_> {
     }
 
     fn orders_of<'s>(&'s self, world: &'s World) -> impl Iterator<Item = &'s File> {
-        world.rendering.orders.iter().filter(|_| world.rendering.is_chart).filter_map(|id| self.file(*id))
+        world
+            .rendering
+            .orders
+            .iter()
+            .filter(|_| world.rendering.is_chart)
+            .filter_map(|id| self.file(*id))
+            .filter(|file| file.orders_charts())
     }
 
     fn folders_of_orders<'s>(&'s self, world: &'s World) -> impl Iterator<Item = &'s str> {
@@ -135,4 +155,10 @@ fn is_other(world: &World, workload: &Object) -> bool {
 fn limits_pods(body: &Body) -> bool {
     let is_of_pods = |name: &str| ["pods", "cpu", "memory", "gpu", "-storage"].iter().any(|end| name.ends_with(end));
     matches!(body, Body::Quota(quota) if quota.hard.is_empty() || quota.hard.iter().any(|(name, _)| is_of_pods(name)))
+}
+
+/// Whether there are any, and something holds for all of them.
+fn each_of_some<T>(all: impl Iterator<Item = T>, holds: impl FnMut(T) -> bool) -> bool {
+    let mut all = all.peekable();
+    all.peek().is_some() && all.all(holds)
 }

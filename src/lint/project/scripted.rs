@@ -1,6 +1,6 @@
 //! Fixes that would get in the way of a script or a pipeline, which does more to a manifest than to apply it.
 
-use crate::cluster::Repositories;
+use crate::cluster::{Repositories, names_data};
 use crate::compose::kustomize::join;
 use crate::lint::File;
 use crate::lint::worlds::paths::folder_of;
@@ -60,8 +60,11 @@ fn done_instead(diagnostic: &Diagnostic, repositories: &Repositories, source: &S
 /// A base is only judged in its overlays. Where it runs by itself, it may not bear as many pods at once as they do, or
 /// have its data in the pod.
 fn applies_base(diagnostic: &Diagnostic, repositories: &Repositories, source: &Source) -> Option<String> {
-    let may_have_data =
-        || !matches!(diagnostic.rule.group, Group::Input | Group::Budgets) && source.text.contains("emptyDir");
+    let may_have_data = || {
+        !matches!(diagnostic.rule.group, Group::Input | Group::Budgets)
+            && source.text.contains("emptyDir")
+            && source.text.lines().any(|line| line.contains("mountPath") && names_data(line))
+    };
     let built = diagnostic
         .built
         .as_ref()

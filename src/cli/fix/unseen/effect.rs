@@ -149,13 +149,14 @@ pub(super) fn effects(file: &Path, text: &str, is_rendered: bool) -> Vec<Effect>
     }
     let by_fleet = file.parent().filter(|_| name == "fleet.yaml").map(name_of);
     let by_keys = charts_in(text).filter(|_| !is_of_tasks(&name) || name.starts_with("skaffold"));
-    let named = by_fleet.into_iter().chain(by_keys).chain(referred_chart(text));
-    named.filter_map(|chart| by_values(Some(chart), text)).chain(effects).collect()
+    let named = by_fleet.into_iter().chain(by_keys);
+    named.filter_map(|chart| by_values(Some(chart), text)).chain(by_reference(text)).chain(effects).collect()
 }
 
-/// The `chartRef` of a release, which is mostly called after its chart.
-fn referred_chart(text: &str) -> Option<String> {
-    words(text.split_once("chartRef:")?.1.split_once("name:")?.1).next().map(str::to_owned)
+/// What the values of a release do to its `chartRef`, which is mostly called after the chart.
+fn by_reference(text: &str) -> Option<Effect> {
+    let chart = words(text.split_once("chartRef:")?.1.split_once("name:")?.1).next()?;
+    by_values(Some(chart.to_owned()), text.split_once("values:")?.1)
 }
 
 /// What the values of a chart do to those that it takes from a registry.
