@@ -208,7 +208,7 @@ fn reason_for(file: &File, place: Span, number: i64, words: &[&str]) -> Option<S
 
 /// The last line of a comment above the object of a place that says why it has `Recreate`.
 fn reason_in_heading(file: &File, place: Span) -> Option<Span> {
-    const REASONS: &[&str] = &["because", "deliberate", "intentional", "on purpose", " would "];
+    const REASONS: &[&str] = &["because", "deliberate", "intentional", "on purpose", " while ", " would "];
     let document = Document::around(file.source(), place)?;
     let first = document.tree_at(place.counted_from(document.base))?.root().entries().next()?.key_span;
     let says_so = |text: &str| text.contains("`recreate`") && has_any(text, REASONS);
