@@ -46,6 +46,11 @@ fn a_patched_release_may_have_more_pods() {
     for (order, target, patch) in [
         (own_release(), "", format!("{of_flux}spec: {{chart: {{spec: {{valuesFiles: [prod.yaml]}}}}}}\n")),
         (own_release(), "", format!("{of_flux}spec: {{valuesFrom: [{{kind: ConfigMap, name: prod}}]}}\n")),
+        (
+            own_release().replace("HelmRelease", "\"HelmRelease\""),
+            "",
+            format!("{of_flux}spec: {{values: {{replicas: 3}}}}\n"),
+        ),
         (own_release(), "", release("  values: {replicas: 3}\n")),
         (
             own_release(),

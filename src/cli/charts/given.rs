@@ -163,6 +163,9 @@ pub(super) fn all<'f>(
         let Ok(text) = texts.read(Path::new(file.source().location())) else { continue };
         let releases = releases(layouts, file, &text, files, texts);
         let is_only = releases.len() == 1;
+        let patchable =
+            PATCHABLE.iter().find(|(kind, _)| text.lines().any(|line| line.contains("kind") && line.contains(kind)));
+        let is_patch = LazyCell::new(|| is_among_patches(Path::new(file.source().location()), texts));
         for mut release in releases {
             let Some((layout, top)) = chart_of(layouts, file, &release.chart) else {
                 if release.chart.path.contains("{{") && file.source().role == Role::Focus {
@@ -170,10 +173,10 @@ pub(super) fn all<'f>(
                 }
                 continue;
             };
-            if let Some((kind, program)) = PATCHABLE.iter().find(|(kind, _)| text.contains(&format!("kind: {kind}"))) {
+            if let Some((kind, program)) = patchable {
                 let patch =
                     [&*release.name, ""].iter().find_map(|name| patches.get(&((*kind).to_owned(), (*name).to_owned())));
-                if is_among_patches(Path::new(file.source().location()), texts) {
+                if *is_patch {
                     release.amend(release.chart.place, &format!("{program}, for its values in what this file patches"));
                     release.is_uncounted = true;
                 } else if let Some((patch, counts)) = patch {
@@ -348,7 +351,9 @@ fn is_among_patches(file: &Path, texts: &Texts) -> bool {
         let patches = helm::patches_in(recipe, &|_| Some(String::new()));
         patches.iter().filter_map(|it| it.path.as_ref()).any(|path| file.with_file_name(path) == file)
     };
-    FILE_NAMES.iter().any(|name| texts.read(&file.with_file_name(name)).is_ok_and(|recipe| has_it(&recipe)))
+    FILE_NAMES.iter().any(|name| {
+        texts.read(&file.with_file_name(name)).is_ok_and(|recipe| recipe.contains("patches") && has_it(&recipe))
+    })
 }
 
 /// The chart that a release means, and the folder from which it counts paths.
