@@ -168,7 +168,7 @@ impl Project<'_> {
             if alike.iter().all(|world| worlds.is_beside_flux(world)) {
                 project.cluster.leave_out_flux();
             }
-            if alike.iter().all(|world| self.is_left_over(worlds, world)) {
+            if self.is_left_over(worlds, first) {
                 project.cluster.put_aside(|_| true);
             }
             let above: Vec<_> = alike.iter().map(|world| beside_base(world)).collect();

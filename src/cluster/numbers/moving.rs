@@ -75,12 +75,8 @@ impl Cluster<'_> {
     /// From where volumes of a class can be reached, by its provisioner or, without the class, by its name.
     pub(super) fn reach_of(&self, class: Option<&str>) -> Reach {
         let Some(class) = class else { return Reach::Everywhere };
-        let is_of_network = |provisioner: &str| {
-            let volumes = self.volumes();
-            provisioner.ends_with("no-provisioner")
-                && volumes.of_network.classes.contains(class)
-                && !volumes.held_classes.contains(class)
-        };
+        let is_of_network =
+            |provisioner: &str| provisioner.ends_with("no-provisioner") && self.volumes().are_all_of_network(class);
         let known =
             self.provisioner_of(class).filter(|it| !is_of_network(it)).and_then(|provisioner| reach_by(provisioner));
         let is_local = || {

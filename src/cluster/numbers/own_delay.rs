@@ -31,15 +31,17 @@ impl Cluster<'_> {
             container.container.words().flatten().chain(script).any(traps_with_delay)
         };
         let least = Duration::from_secs(self.thresholds.minimum_delay.unsigned_abs());
-        let is_configured =
-            || self.mounted_files(container).iter().any(|file| sets_delay(&file.path, &file.text.value, least));
+        let is_configured = || {
+            let files = self.mounted_files(container);
+            files.iter().any(|file| sets_delay(&file.path, &file.text.value, least))
+                || self.configured_delay(container, &files) >= Some(least)
+        };
         is_told
             || by_image
             || is_gateway_proxy(container.container)
             || self.ends_in_hook(container)
             || is_trapped()
             || is_configured()
-            || self.configured_delay(container) >= Some(least)
             || self.is_told_by_config_map(container, least)
     }
 

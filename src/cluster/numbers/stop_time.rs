@@ -13,6 +13,7 @@ use self::start::Start;
 use super::own_delay::own_delays;
 use super::shutdown::DEFAULT_GRACE_PERIOD;
 use crate::cluster::platform::image::is_sidecar;
+use crate::cluster::platform::mounted::MountedFile;
 use crate::cluster::{Cluster, ContainerRef, whole_seconds};
 use crate::source::Span;
 
@@ -90,13 +91,12 @@ impl Cluster<'_> {
     }
 
     /// For how long a container's program serves on after the stop signal, as its files or Java's properties say.
-    pub(super) fn configured_delay(&self, container: ContainerRef<'_>) -> Option<Duration> {
-        let files = self.mounted_files(container);
+    pub(super) fn configured_delay(&self, container: ContainerRef<'_>, files: &[MountedFile<'_>]) -> Option<Duration> {
         let mut texts = container.env.iter().filter_map(|it| it.value.as_deref()).chain(container.words().flatten());
         let may_say =
             files.iter().any(|file| file.text.value.contains("delay")) || texts.any(|it| it.contains(".delay"));
         let start = may_say.then(|| Start::new(self, container))?;
-        PROGRAMS.iter().filter(|it| it.delay.is_some()).find_map(|it| Reader::new(it, &start, &files)?.delay())
+        PROGRAMS.iter().filter(|it| it.delay.is_some()).find_map(|it| Reader::new(it, &start, files)?.delay())
     }
 
     /// When the pod of a container may be gone at the earliest, if its program takes all the time that it may take.

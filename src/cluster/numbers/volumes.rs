@@ -11,9 +11,16 @@ pub(in crate::cluster) struct Volumes {
     /// Folders of a node.
     pub(in crate::cluster) of_nodes: Sort,
     /// File systems of a network.
-    pub(super) of_network: Sort,
+    of_network: Sort,
     /// The storage classes of all but these.
-    pub(super) held_classes: HashSet<String>,
+    held_classes: HashSet<String>,
+}
+
+impl Volumes {
+    /// Whether a class has volumes, and all of them are file systems of a network.
+    pub(super) fn are_all_of_network(&self, class: &str) -> bool {
+        self.of_network.classes.contains(class) && !self.held_classes.contains(class)
+    }
 }
 
 /// Those of one sort.
@@ -55,16 +62,14 @@ impl Cluster<'_> {
     /// Whether the volume behind a claim is a network's file system. No node holds it, so its access mode is a word only.
     /// Source: kubernetes `pkg/volume/nfs/nfs.go`: such a volume is mounted, and never attached.
     pub(in crate::cluster) fn is_of_network(&self, claim: Of<'_, PersistentVolumeClaim>) -> bool {
-        let Volumes { of_network, held_classes, .. } = self.volumes();
+        let volumes = self.volumes();
         // Nothing makes more volumes of such a class.
-        let is_all_by_hand = |class: &str| {
-            ["", "manual"].contains(&class) && of_network.classes.contains(class) && !held_classes.contains(class)
-        };
+        let is_all_by_hand = |class: &str| ["", "manual"].contains(&class) && volumes.are_all_of_network(class);
         claim.storage_class.known().is_some_and(|class| {
             names_file_system(class)
                 || claim.volume.known().is_none() && is_all_by_hand(class)
                 || self.provisioner_of(class).is_some_and(|it| never_attaches(it))
-        }) || of_network.is_behind(claim)
+        }) || volumes.of_network.is_behind(claim)
     }
 
     pub(in crate::cluster) fn volumes(&self) -> &Volumes {

@@ -31,10 +31,11 @@ pub(super) fn settle<'f>(found: &mut [Instance], worlds: &[&World], file: impl F
                 && it.templates.iter().filter_map(|id| file(*id)?.whole_text()).any(counts_by_namespace)
         };
         let is_partial = |it: &&Rendering| it.is_chart && (it.is_uncounted || goes_by_namespace(it));
-        uncounted.extend(all.iter().copied().filter(is_partial).map(|it| &*it.name));
+        let partial: Vec<&str> = all.iter().copied().filter(is_partial).map(|it| &*it.name).collect();
+        uncounted.extend(&partial);
         let Some(plain) = all.iter().find(|it| it.is_chart && values_of(&it.name).is_none()) else { continue };
         let is_own = plain.awaits_values && file(*recipe).is_some_and(|recipe| !recipe.is_published);
-        uncounted.extend((is_own && all.iter().any(is_partial)).then_some(&*plain.name));
+        uncounted.extend((is_own && !partial.is_empty()).then_some(&*plain.name));
         let is_applied =
             |it: &&Rendering| !it.is_chart || !it.is_amended && values_of(&it.name).is_some_and(is_for_users);
         let holds_it = |other: &&World| {

@@ -85,7 +85,7 @@ impl<'p> Evidence<'p> {
         self.by_key.get_or_init(|| {
             let mut by_key: HashMap<_, Vec<_>> = HashMap::default();
             for (id, witness) in self.worlds.iter().enumerate() {
-                for (object, key) in workloads(witness.world).zip(self.keys(witness.world)) {
+                for (object, key) in witness.world.workloads().zip(self.keys(witness.world)) {
                     by_key.entry(key).or_default().push((id, object));
                 }
             }
@@ -96,7 +96,7 @@ impl<'p> Evidence<'p> {
     /// The keys of a world's workloads, in their order.
     fn keys(&self, world: &'p World) -> impl Iterator<Item = Key<'p>> {
         let keys = world.keys.get_or_init(|| {
-            let keys = workloads(world).map(|object| self.key(world, object));
+            let keys = world.workloads().map(|object| self.key(world, object));
             keys.map(|(kind, name)| (kind.to_owned(), name.to_owned())).collect()
         });
         keys.iter().map(|(kind, name)| (kind.as_str(), name.as_str()))
@@ -181,8 +181,4 @@ fn signs(file: &File) -> Vec<(Span, Reliance)> {
     let project = Project::new([file], &in_turn);
     let workloads = project.cluster.all_workloads();
     workloads.filter_map(|workload| Some((workload.object.span, project.cluster.sign_of_owner(workload)?))).collect()
-}
-
-fn workloads(world: &World) -> impl Iterator<Item = &Object> {
-    world.file.objects.iter().filter(|object| matches!(object.body, Body::Workload(_)))
 }

@@ -125,7 +125,7 @@ fn are_fellows(one: &World, other: &World) -> bool {
 }
 
 fn workloads(world: &World) -> impl Iterator<Item = &str> {
-    world.file.objects.iter().filter(|it| matches!(it.body, Body::Workload(_))).map(Object::name)
+    world.workloads().map(Object::name)
 }
 
 fn has_claim_for_one_node(world: &World, name: &str) -> bool {

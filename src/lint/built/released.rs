@@ -41,8 +41,9 @@ impl Project<'_> {
     /// fewer pods than a budget needs, or a canary that gets a budget for the same pods.
     pub(super) fn is_fix_met_beside(&self, world: &World, built: &Cluster<'_>, (rule, finding): &Found) -> bool {
         let has = |is_it: &dyn Fn(&Body) -> bool| self.written_in(self.releases_of(world)).any(|it| is_it(&it.body));
-        let names =
-            LazyCell::new(|| self.releases_of(world).flat_map(workloads).map(Object::name).collect::<HashSet<_>>());
+        let names = LazyCell::new(|| {
+            self.releases_of(world).flat_map(World::workloads).map(Object::name).collect::<HashSet<_>>()
+        });
         let scales_it = |body: &Body| {
             let Body::Autoscaler(autoscaler) = body else { return false };
             let target = autoscaler.target.as_ref().and_then(|target| target.name.known());
@@ -54,7 +55,7 @@ impl Project<'_> {
         };
         if ASK_FOR_BUDGET.contains(&rule.id) {
             has(&scales_it)
-                || self.releases_of(world).flat_map(workloads).filter(|it| is_other(world, it)).any(is_selected)
+                || self.releases_of(world).flat_map(World::workloads).filter(|it| is_other(world, it)).any(is_selected)
         } else {
             matches!(rule.group, Group::Rollout | Group::Replicas) && has(&limits_pods)
         }
@@ -69,7 +70,7 @@ impl Project<'_> {
         releases: &[&str],
     ) -> Option<&str> {
         let mut others =
-            self.charts().take_while(|_| world.rendering.is_chart).filter(|it| workloads(it).next().is_none());
+            self.charts().take_while(|_| world.rendering.is_chart).filter(|it| it.workloads().next().is_none());
         others
             .find(|it| built.may_be_guarded_by(workload, releases, it.file.objects.iter()))
             .map(|it| &*it.rendering.name)
@@ -108,7 +109,7 @@ impl Project<'_> {
         let folders: HashSet<&str> = self.folders_of_orders(world).collect();
         self.charts()
             .filter(move |other| self.folders_of_orders(other).any(|it| folders.contains(it)))
-            .flat_map(workloads)
+            .flat_map(World::workloads)
             .filter(move |other| is_other(world, other))
     }
 
@@ -144,12 +145,8 @@ impl Project<'_> {
     }
 }
 
-fn workloads(world: &World) -> impl Iterator<Item = &Object> {
-    world.file.objects.iter().filter(|it| matches!(it.body, Body::Workload(_)))
-}
-
 fn is_other(world: &World, workload: &Object) -> bool {
-    workloads(world).all(|own| own.name() != workload.name())
+    world.workloads().all(|own| own.name() != workload.name())
 }
 
 fn limits_pods(body: &Body) -> bool {

@@ -33,6 +33,11 @@ pub(in crate::lint) struct World {
 }
 
 impl World {
+    /// Those of its objects that make pods.
+    pub(in crate::lint) fn workloads(&self) -> impl Iterator<Item = &model::Object> {
+        self.file.objects.iter().filter(|object| matches!(object.body, model::Body::Workload(_)))
+    }
+
     /// Whether objects that nobody knows may belong to it. A file that is missing has none, until somebody writes it, and
     /// a patch only changes those that are there.
     pub(in crate::lint) fn may_have_more(&self) -> bool {

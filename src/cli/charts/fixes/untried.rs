@@ -58,6 +58,9 @@ impl Workshop<'_> {
             RIVALS.iter().filter(|(written, _)| edit.text.contains(written)).map(|it| it.1).collect();
         // With fewer pods a budget may block.
         rivals.extend((diagnostic.rule.id == "missing-pdb").then_some("eplica"));
+        if rivals.is_empty() {
+            return false;
+        }
         let edited = Path::new(self.sources.get(edit.span.source).map_or("", |source| source.location()));
         let stem = edited.file_stem().map(|stem| format!("{}-", stem.display())).filter(|stem| stem != "values-");
         self.runs.iter().filter_map(|run| Some((run, &self.plan.runs.get(*run)?.given))).any(|(run, given)| {
