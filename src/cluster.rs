@@ -171,6 +171,8 @@ pub struct Cluster<'o> {
     quotas_of_budgets: OnceLock<ByFolder>,
     /// What quotas have too little of.
     lacks: OnceLock<numbers::quota::Lacks>,
+    /// The workloads for whose updates a quota in another folder has no room.
+    outgrowing: OnceLock<foldhash::HashSet<u32>>,
     /// The kustomizations.
     kustomizations: OnceLock<ByFolder>,
     /// Whether one of them writes labels into selectors.
@@ -340,6 +342,7 @@ impl<'o> Cluster<'o> {
             quotas: OnceLock::new(),
             quotas_of_budgets: OnceLock::new(),
             lacks: OnceLock::new(),
+            outgrowing: OnceLock::new(),
             kustomizations: OnceLock::new(),
             labels_selectors: OnceLock::new(),
             misspelled: OnceLock::new(),

@@ -51,6 +51,8 @@ pub(super) struct Instance {
     pub(super) built: Built,
     /// The builds in which its line is for several objects, each with their number.
     reach: Vec<(String, usize)>,
+    /// Whether another number of pods may be the end of it.
+    goes_with_more_pods: bool,
 }
 
 /// What other worlds tell about one.
@@ -256,6 +258,7 @@ impl Project<'_> {
                 };
                 let carried = carriers.iter().zip(&shared).filter(is_news).map(|(carrier, shared)| {
                     let mut instance = carrier.carry(&found, container.clone(), &path, shared);
+                    instance.goes_with_more_pods = defaults::goes_with_more_pods(&project.cluster, &found);
                     if let Some(reliance) = &reason {
                         weigh::explain(found.0, &mut instance.found.1, reliance);
                     }

@@ -25,7 +25,7 @@ mod unbuilt;
 pub(super) mod weigh;
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
 
 use self::weigh::BLOCKS_DRAINS;
 use super::built::Instance;
@@ -102,6 +102,8 @@ pub type Listener<'l> = &'l (dyn Fn(Step) + Sync);
 /// Files with the relations between all that is in them.
 pub struct Project<'f> {
     files: Vec<Option<&'f File>>,
+    /// The same by their folders; made when first asked for.
+    by_folder: OnceLock<BTreeMap<String, Vec<SourceId>>>,
     sources: Sources<'f>,
     pub(super) cluster: Cluster<'f>,
     pub(super) worlds: Option<&'f Worlds>,
@@ -173,6 +175,7 @@ impl<'f> Project<'f> {
         }
         Self {
             files: by_id,
+            by_folder: OnceLock::new(),
             cluster,
             sources,
             worlds,
@@ -366,6 +369,18 @@ impl<'f> Project<'f> {
 
     pub(super) fn file(&self, id: SourceId) -> Option<&'f File> {
         self.files.get(id.0 as usize).copied().flatten()
+    }
+
+    /// The files of a folder, without those below it.
+    pub(super) fn files_in(&self, folder: &str) -> impl Iterator<Item = &'f File> {
+        let by_folder = self.by_folder.get_or_init(|| {
+            let mut all: BTreeMap<String, Vec<SourceId>> = BTreeMap::new();
+            for file in self.files() {
+                all.entry(folder_of(file.source.location()).to_owned()).or_default().push(file.id);
+            }
+            all
+        });
+        by_folder.get(folder).into_iter().flatten().filter_map(|id| self.file(*id))
     }
 
     /// The object that is written around a place of the files.

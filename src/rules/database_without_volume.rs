@@ -6,16 +6,13 @@ use crate::source::Span;
 pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
     for workload in cluster.workloads().filter(WorkloadRef::is_replicated) {
         let Some(store) = cluster.store_in_pod(workload) else { continue };
-        let mut finding = match store.data {
+        let finding = match store.data {
             Data::Nowhere(place) => without(cluster, store, place),
             Data::Missed(volume) if volume.is_outdated => outdated(cluster, store, volume.mounted),
             Data::Missed(volume) => missed(cluster, store, volume),
             Data::ByName(volume) => by_name(cluster, store, volume),
             _ => continue,
         };
-        if !workload.is_stateful() && cluster.most_replicas(workload).is_some_and(|(most, _)| most > 1) {
-            finding.help = finding.help.map(|help| help.replacen("; then ", "; then remove its autoscaler, and ", 1));
-        }
         out.push(finding.about(workload.subject()));
     }
 }
@@ -54,7 +51,10 @@ fn without(cluster: &Cluster, store: Store<'_>, place: Option<Span>) -> Finding 
     );
     let is_kept = cluster.is_of_production(workload.object) || cluster.budgets_of(workload).next().is_some();
     let severity = if is_kept { Severity::Warning } else { Severity::Info };
-    Finding::at(at, message).label(label).help(after_saving(&help) + below_top(store)).severity(severity)
+    Finding::at(at, message)
+        .label(label)
+        .help(after_saving(&alone(cluster, workload, help)) + below_top(store))
+        .severity(severity)
 }
 
 /// There is a volume, so that the data were meant to stay.
@@ -80,7 +80,7 @@ fn missed(cluster: &Cluster, store: Store<'_>, missed: Missed<'_>) -> Finding {
         ),
     )
     .label("does not use its volume")
-    .help(after_saving(&help) + if is_folder && !is_covered { below_top(store) } else { "" })
+    .help(after_saving(&alone(cluster, workload, help)) + if is_folder && !is_covered { below_top(store) } else { "" })
     .severity(Severity::Warning);
     match volume {
         Some(volume) => finding.because(volume.place.place(), format!("mounted at `{mounted}`")),
@@ -94,10 +94,12 @@ fn outdated(cluster: &Cluster, store: Store<'_>, mounted: &str) -> Finding {
     let message = format!(
         "this version of {system} does not use the volume at `{mounted}`: container `{name}` does not start, or its data are gone with its pod"
     );
-    let step = taking_turns(cluster, store.container.workload, mount_at("/var/lib/postgresql"));
+    let workload = store.container.workload;
+    let step = alone(cluster, workload, taking_turns(cluster, workload, mount_at("/var/lib/postgresql")));
+    let first = "first dump what it has, if it runs, for the change deletes that with the pod";
     Finding::at(store.container.title(), message)
         .label("does not use its volume")
-        .help(format!("if it runs, {}; data of an earlier version need `pg_upgrade`", after_saving(&step)))
+        .help(format!("{first}; in any case {step}; data of an earlier version need `pg_upgrade`"))
         .severity(Severity::Warning)
 }
 
@@ -116,8 +118,14 @@ fn by_name(cluster: &Cluster, store: Store<'_>, volume: &Volume) -> Finding {
     Finding::at(store.container.title(), message)
         .label("has another name in each pod")
         .because(volume.place.place(), "keeps the folders of earlier pods, unused")
-        .help(after_saving(&help))
+        .help(after_saving(&alone(cluster, workload, help)))
         .severity(Severity::Warning)
+}
+
+/// A step after which the pods that an autoscaler adds would share a folder, with what prevents that.
+fn alone(cluster: &Cluster, workload: WorkloadRef<'_>, step: String) -> String {
+    let grows = !workload.is_stateful() && cluster.most_replicas(workload).is_some_and(|(most, _)| most > 1);
+    if grows { format!("remove its autoscaler, and {step}") } else { step }
 }
 
 /// A step after which two servers would share a folder during an update, with what prevents that.

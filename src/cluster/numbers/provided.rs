@@ -141,6 +141,18 @@ impl Cluster<'_> {
         provided.supply_of(claim).or_else(stock).is_some_and(|supply| supply.of_node)
     }
 
+    /// The same for the claims that each pod of a StatefulSet has for itself.
+    pub(in crate::cluster) fn may_get_folders_of_nodes(&self, workload: WorkloadRef<'_>) -> bool {
+        let provided = &self.owner.provided;
+        workload.claim_classes.iter().any(|class| {
+            let supply = match class.known() {
+                Some(class) => provided.get(By::Stock, class).or_else(|| provided.get(By::Class, class)),
+                None => provided.get(By::Default, "").filter(|_| class.is_absent()),
+            };
+            supply.map_or(provided.is_plain_k3s && class.is_absent(), |supply| supply.of_node)
+        })
+    }
+
     /// Whether a container of a workload may use a claim that is among its volumes.
     fn mounts(&self, workload: WorkloadRef<'_>, held: HeldClaim<'_>) -> bool {
         let Some(PodTemplate { spec, .. }) = self.template_of(workload) else { return true };

@@ -79,6 +79,36 @@ impl Cluster<'_> {
         self.lacks.get_or_init(|| self.find_lacks())
     }
 
+    /// Whether a quota elsewhere in the project has no room for an update of a workload, beside the others of its file or build.
+    /// That may be for another cluster, so it is no finding.
+    pub(in crate::cluster) fn may_outgrow_quota(&self, workload: WorkloadRef<'_>) -> bool {
+        self.owner.with_quota.around(workload.object).is_some()
+            && self.outgrowing.get_or_init(|| self.find_outgrowing()).contains(&workload.id)
+    }
+
+    fn find_outgrowing(&self) -> HashSet<u32> {
+        let mut groups = HashMap::default();
+        for workload in self.all_workloads() {
+            let Of { object, .. } = workload;
+            let is_counted = || self.quotas_near(workload).any(|it| self.distance(it, object) <= Distance::Folder);
+            if let Some(allowed) = self.owner.with_quota.around(object).filter(|_| !is_counted()) {
+                let (_, takers) =
+                    groups.entry((object.span.source, object.namespace())).or_insert((allowed, Vec::new()));
+                takers.extend(self.taker(workload, None));
+            }
+        }
+        let mut outgrowing = HashSet::default();
+        for (allowed, takers) in groups.values() {
+            for (name, hard) in *allowed {
+                let shares = takers.iter().filter_map(|it| Some((it, it.share(name)?)));
+                let used = shares.clone().map(|(it, share)| share.saturating_mul(it.pods)).fold(0, i64::saturating_add);
+                let stuck = shares.filter(|(it, share)| used.saturating_add(share.saturating_mul(it.ahead)) > *hard);
+                outgrowing.extend(stuck.map(|(it, _)| it.workload.id));
+            }
+        }
+        outgrowing
+    }
+
     fn find_lacks<'c>(&'c self) -> Lacks {
         let folder = |object: &Object| self.relations.scope.folder(object).map(|folder| folder.id);
         let home = |it: &'c Object| Some((folder(it).filter(|_| !it.metadata.namespace.is_unknown())?, it.namespace()));

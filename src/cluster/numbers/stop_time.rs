@@ -57,7 +57,8 @@ impl Cluster<'_> {
             let reader = Reader::new(program, &start, &files)?;
             let Written { text, place, elsewhere } = reader.read(&program.time)?;
             // What `envFrom` brings is often meant for the application next to it.
-            if elsewhere && container.env_from && files.is_empty() && is_sidecar(container.container) {
+            let is_other = || is_sidecar(container.container) || start.is_for_browsers();
+            if elsewhere && container.env_from && files.is_empty() && is_other() {
                 return None;
             }
             let time = program

@@ -2,39 +2,62 @@
 
 use std::sync::Arc;
 
-use foldhash::HashSet;
+use foldhash::HashMap;
 
 use super::purpose::{Purpose, Purposes};
 use crate::cluster::{Cluster, WorkloadRef};
 use crate::model::{Body, Object};
 
+/// The least that quotas allow of each of `spec.hard`, in thousandths.
+pub(in crate::cluster) type Allowed = HashMap<String, i64>;
+
 /// The namespaces of a project that have a quota: whoever runs a cluster keeps those apart from the applications.
 #[derive(Clone, Default)]
-pub(in crate::cluster) struct Quotas(Arc<HashSet<String>>);
+pub(in crate::cluster) struct Quotas(Arc<HashMap<String, Allowed>>);
 
 impl Quotas {
     /// As a quota says itself, or the kustomization of its folder.
     pub(in crate::cluster) fn of(objects: &[&Object], purposes: &Purposes) -> Self {
-        let is_quota = |it: &Object| matches!(it.body, Body::Quota(_)) && purposes.of_file(it.span) < Purpose::Aside;
-        let folders: HashSet<&str> =
-            objects.iter().filter(|it| is_quota(it)).map(|quota| purposes.folder(quota.span)).collect();
-        let namespaces = objects.iter().filter_map(|object| match &object.body {
-            Body::Kustomization(body) if folders.contains(purposes.folder(object.span)) => {
-                body.namespace.known().cloned()
+        let by_folder: HashMap<&str, &str> = objects
+            .iter()
+            .filter_map(|object| match &object.body {
+                Body::Kustomization(body) => Some((purposes.folder(object.span), body.namespace.known()?.as_str())),
+                _ => None,
+            })
+            .collect();
+        let mut all: HashMap<String, Allowed> = HashMap::default();
+        for object in objects {
+            let Body::Quota(quota) = &object.body else { continue };
+            let namespaces = object.namespace().into_iter().chain(by_folder.get(purposes.folder(object.span)).copied());
+            for namespace in namespaces.filter(|_| purposes.of_file(object.span) < Purpose::Aside) {
+                let allowed = all.entry(namespace.to_owned()).or_default();
+                for (name, hard) in quota.hard.iter().filter(|_| !quota.is_scoped) {
+                    allowed
+                        .entry(name.clone())
+                        .and_modify(|least| *least = hard.value.min(*least))
+                        .or_insert(hard.value);
+                }
             }
-            _ if is_quota(object) => object.namespace().map(str::to_owned),
-            _ => None,
-        });
-        Self(Arc::new(namespaces.collect()))
+        }
+        Self(Arc::new(all))
+    }
+
+    /// What they allow in the namespace of an object.
+    pub(in crate::cluster) fn around(&self, object: &Object) -> Option<&Allowed> {
+        self.0.get(object.namespace()?)
     }
 }
 
 impl Cluster<'_> {
     /// Whether a ResourceQuota may refuse a pod of a workload.
     pub(in crate::cluster) fn is_under_quota(&self, workload: WorkloadRef<'_>) -> bool {
-        let mut near = self.others_near(workload.object, &self.quotas, |body| matches!(body, Body::Quota(_)));
-        workload.object.namespace().is_some_and(|namespace| self.owner.with_quota.0.contains(namespace))
-            || near.any(|quota| self.share_namespace(quota, workload.object))
+        self.owner.with_quota.around(workload.object).is_some() || self.quotas_near(workload).next().is_some()
+    }
+
+    /// Those that may be applied with it.
+    pub(in crate::cluster) fn quotas_near<'c>(&'c self, workload: WorkloadRef<'c>) -> impl Iterator<Item = &'c Object> {
+        let near = self.others_near(workload.object, &self.quotas, |body| matches!(body, Body::Quota(_)));
+        near.filter(move |quota| self.share_namespace(quota, workload.object))
     }
 
     /// Whether one may refuse a budget for it.

@@ -69,6 +69,11 @@ impl Cluster<'_> {
         }
         // While an evicted pod has nowhere to start, its budget lets no other one go.
         match self.tie_of(workload) {
+            None if self.may_get_folders_of_nodes(workload) && self.keeps_apart(workload).is_none() => {
+                let local = "where their volumes are folders of nodes, as this project has them";
+                let ends = "the drain of a node with two of them never ends";
+                (format!("{help}; {local}, first give each a node to itself, or {ends}"), None)
+            }
             None => (format!("{help}, unless there is only one node"), self.new_budget(workload, &amount)),
             Some(Tie::Volumes { apart: true }) => {
                 let waits = "each drain then waits until the node before is back, with the volume on it";

@@ -123,7 +123,8 @@ impl Cluster<'_> {
     /// Whether a change makes new pods for which a quota has no room, or which have to pass the webhook of the old ones.
     fn starts_refused_update(&self, change: &Change) -> bool {
         self.updated_by(change).is_some_and(|it| {
-            !self.lacks().is_empty() && !self.lacks_of(it).is_empty()
+            !self.lacks_of(it).is_empty()
+                || self.may_outgrow_quota(it)
                 || self.blocks_itself(it) && self.drops_all(it, self.replicas_of(it).lowest.unwrap_or(1))
         })
     }

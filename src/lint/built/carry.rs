@@ -14,7 +14,7 @@ use crate::finding::{Finding, Label, Severity};
 use crate::lint::project::Found;
 use crate::lint::worlds::world::World;
 use crate::lint::{File, Project, locate};
-use crate::model::{Problem, ProblemKind};
+use crate::model::{Body, Problem, ProblemKind};
 use crate::repair::{self, Applicability, Change, Repair, Target};
 use crate::report::{Built, Root, Wish};
 use crate::source::{SourceId, Span};
@@ -116,7 +116,14 @@ impl<'w> Carrier<'w> {
         };
         let reach =
             inside.and_then(|object| self.reach_of(object, place)).map(|all| (name.clone(), all)).into_iter().collect();
-        Instance { found: (rule, Box::new(carried)), object: written.or(object), container, built, reach }
+        Instance {
+            found: (rule, Box::new(carried)),
+            object: written.or(object),
+            container,
+            built,
+            reach,
+            goes_with_more_pods: false,
+        }
     }
 
     /// Whether a finding is about a strategy of which a patch has left a part behind: that is said of the patch.
@@ -201,18 +208,29 @@ impl<'w> Carrier<'w> {
         (!changes.iter().any(changes_template)).then(|| Repair { title: repair.title.clone(), applicability, changes })
     }
 
-    /// A new object that is called after the one at a place, by the name that this has in its file: the build gives both
-    /// their prefix.
+    /// A new object that is called after the one at a place, by the name and the namespace that this has in its file: the build
+    /// changes those of both.
     fn as_written(&self, new: &repair::Value, beside: Span) -> repair::Value {
-        let origin = self.world.origin(beside);
-        let written = self.project.object_at(origin);
         let mut new = new.clone();
-        if let Some((built, written)) = locate::object_at(&self.world.file, beside).zip(written)
-            && let Some(repair::Value::Str(name)) = new.get_mut("metadata").and_then(|it| it.get_mut("name"))
-        {
+        let both = locate::object_at(&self.world.file, beside).zip(self.project.object_at(self.world.origin(beside)));
+        let Some(((built, written), metadata)) = both.zip(new.get_mut("metadata")) else { return new };
+        if let Some(repair::Value::Str(name)) = metadata.get_mut("name") {
             *name = name.replacen(built.name(), written.name(), 1);
         }
+        if let repair::Value::Map(entries) = metadata
+            && built.metadata.namespace.value_place().is_some_and(|place| self.is_namespace_of_all(place))
+        {
+            entries.retain(|(key, _)| key != "namespace");
+            entries.extend(written.namespace().map(|own| ("namespace".to_owned(), own.into())));
+        }
         new
+    }
+
+    /// Whether a place has the `namespace` of a kustomization, not one that a patch gives to some objects.
+    fn is_namespace_of_all(&self, place: Span) -> bool {
+        let origin = self.world.origin(place);
+        matches!(self.project.object_at(origin).map(|it| &it.body), Some(Body::Kustomization(it))
+            if it.namespace.place().is_some_and(|it| it.contains(origin)))
     }
 
     /// The piece of the text that a place is, no more and no less.

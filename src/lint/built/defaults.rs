@@ -3,7 +3,7 @@
 use foldhash::{HashMap, HashSet};
 
 use super::Instance;
-use crate::cluster::{Purpose, is_for_users};
+use crate::cluster::{Cluster, Purpose, is_for_users};
 use crate::compose::Rendering;
 use crate::compose::helm::is_recipe;
 use crate::finding::Severity;
@@ -60,7 +60,7 @@ pub(super) fn settle<'f>(found: &mut [Instance], worlds: &[&World], file: impl F
     for it in found {
         let is_idle = |name: &str| {
             idle.get(name).is_some_and(|most| it.severity() <= *most)
-                || uncounted.contains(name) && goes_with_more_pods(&it.found)
+                || uncounted.contains(name) && it.goes_with_more_pods
         };
         if it.built.roots.iter().all(|root| is_idle(&root.name)) {
             it.found.1.severity = Some(Severity::Info);
@@ -68,8 +68,10 @@ pub(super) fn settle<'f>(found: &mut [Instance], worlds: &[&World], file: impl F
     }
 }
 
-fn goes_with_more_pods((rule, finding): &Found) -> bool {
-    let blocks_always = || ["`maxUnavailable: 0", "`minAvailable: 100%"].iter().any(|it| finding.message.contains(it));
+/// Whether another number of pods may be the end of a finding.
+pub(super) fn goes_with_more_pods(built: &Cluster<'_>, (rule, finding): &Found) -> bool {
+    let blocks_always =
+        || finding.subject.object().and_then(|id| built.budget_of(id)).is_some_and(|it| it.blocks_always());
     rule.id == "single-replica" || rule.id == "pdb-blocks-eviction" && !blocks_always()
 }
 

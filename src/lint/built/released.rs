@@ -85,7 +85,7 @@ impl Project<'_> {
         releases: &[&str],
     ) -> bool {
         each_of_some(self.orders_of(world), |order| {
-            let beside = self.files().filter(|file| file.source.folder() == order.source.folder());
+            let beside = self.files_in(folder_of(order.source.location()));
             built.may_be_guarded_by(workload, releases, beside.flat_map(|file| &file.objects))
         })
     }
@@ -93,8 +93,7 @@ impl Project<'_> {
     /// What is written in the folders of the files that order some charts.
     fn written_in<'s>(&'s self, worlds: impl Iterator<Item = &'s World>) -> impl Iterator<Item = &'s Object> {
         let folders: HashSet<&str> = worlds.flat_map(|world| self.folders_of_orders(world)).collect();
-        let files = (!folders.is_empty()).then(|| self.files()).into_iter().flatten();
-        files.filter(move |file| folders.contains(folder_of(file.source.location()))).flat_map(|file| &file.objects)
+        folders.into_iter().flat_map(|folder| self.files_in(folder)).flat_map(|file| &file.objects)
     }
 
     /// The renderings of a world's chart that somebody orders.
@@ -115,13 +114,10 @@ impl Project<'_> {
 
     /// Those objects in the folder of an order that are applied with it, to its namespace.
     fn applied_with<'s>(&'s self, order: &'s File) -> impl Iterator<Item = &'s Object> {
-        let is_beside = move |file: &&File| {
-            file.source.folder() == order.source.folder() && self.fate(file.id) != Some(Fate::LeftOut)
-        };
-        let text = order.whole_text().filter(|text| text.contains("amespace: "));
-        let is_there = move |name: &str| text.is_none_or(|text| text.contains(&format!("amespace: {name}")));
-        self.files()
-            .filter(is_beside)
+        let text = order.whole_text().filter(|text| text.contains(NAMESPACE));
+        let is_there = move |name: &str| text.is_none_or(|text| namespaces_in(text).any(|it| it == name));
+        self.files_in(folder_of(order.source.location()))
+            .filter(|file| self.fate(file.id) != Some(Fate::LeftOut))
             .flat_map(|file| &file.objects)
             .filter(move |it| it.namespace().is_none_or(is_there))
     }
@@ -145,6 +141,15 @@ impl Project<'_> {
     }
 }
 
+/// How `namespace` and `targetNamespace` end.
+const NAMESPACE: &str = "amespace: ";
+
+/// The namespaces that the text of an order names.
+fn namespaces_in(order: &str) -> impl Iterator<Item = &str> {
+    let values = order.split(NAMESPACE).skip(1).map(|rest| rest.trim_start_matches([' ', '"', '\'']));
+    values.filter_map(|value| value.split(|it: char| !it.is_alphanumeric() && it != '-').next())
+}
+
 fn is_other(world: &World, workload: &Object) -> bool {
     world.workloads().all(|own| own.name() != workload.name())
 }
@@ -158,4 +163,13 @@ fn limits_pods(body: &Body) -> bool {
 fn each_of_some<T>(all: impl Iterator<Item = T>, holds: impl FnMut(T) -> bool) -> bool {
     let mut all = all.peekable();
     all.peek().is_some() && all.all(holds)
+}
+
+#[cfg(test)]
+mod tests {
+    #[test]
+    fn a_namespace_is_a_whole_name() {
+        let order = "metadata: {namespace: shop-dev}\nspec:\n  targetNamespace: 'till' # ours\n";
+        assert_eq!(super::namespaces_in(order).collect::<Vec<_>>(), ["shop-dev", "till"]);
+    }
 }

@@ -133,14 +133,24 @@ impl Carrier<'_> {
         let (field, value) = self.text().get(place.start as usize..place.end as usize)?.split_once(": ")?;
         let remark = self.remarks(place).find(|it| it.is_key())?;
         let (key, set) = self.written(remark.place)?.split_once(": ")?;
+        // Argo CD and helmfile have a single value behind `value`, whatever its key is.
+        if key == "value" {
+            let (before, rest) =
+                help.split_once(&format!("set `{field}: ")).filter(|_| set.trim_matches(['"', '\'']) == value)?;
+            let (due, rest) = rest.split_once('`')?;
+            return Some(format!(
+                "{before}give `{}` the `value: {}`{rest}",
+                remark.key()?,
+                set.replacen(value, due, 1)
+            ));
+        }
         let above = remark.key()?.strip_suffix(key).and_then(|above| above.strip_suffix('.'));
         let step = above.map_or_else(|| format!("set `{key}: "), |above| format!("below `{above}` set `{key}: "));
         let verb = if field == "apiVersion" { "write" } else { "set" };
         // The template may print the group of an API itself.
         let group = value.strip_suffix(set).or_else(|| value.strip_suffix(set.trim_matches('"')));
         let group = group.filter(|it| it.is_empty() || it.ends_with('/'))?;
-        // Argo CD and helmfile have a single value behind `value`, whatever its key is.
-        (key != "value").then(|| help.replacen(&format!("{verb} `{field}: {group}"), &step, 1))
+        Some(help.replacen(&format!("{verb} `{field}: {group}"), &step, 1))
     }
 
     /// What to do where the help names something of another object that an expression prints: with other values, in another

@@ -86,6 +86,12 @@ impl<'c> Start<'c> {
         start
     }
 
+    /// Whether all that is known of its program is that the image is called as a front end.
+    pub(super) fn is_for_browsers(&self) -> bool {
+        let mut words = self.image.iter().flat_map(|name| name.split(['-', '_']));
+        self.runtime.is_none() && self.words.is_empty() && words.any(|word| ["frontend", "spa", "ui"].contains(&word))
+    }
+
     /// The words of an item. One with blanks is taken for a script.
     fn words_of(&self, item: &'c str) -> Vec<Cow<'c, str>> {
         let is_script = item.contains(char::is_whitespace);

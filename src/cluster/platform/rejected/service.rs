@@ -15,6 +15,8 @@ pub enum ServiceRejection<'c> {
     NamelessPort(Span),
     /// A port has the name of an earlier one.
     SamePortName(&'c Spanned<String>),
+    /// A port has the number and the protocol of an earlier one.
+    SamePort(&'c Spanned<i64>),
     /// It is only reached from inside, and has this field for traffic from outside.
     OnlyInside(&'static str, Span),
     /// It is of this type, which needs an address, and headless at this place.
@@ -42,7 +44,8 @@ impl Cluster<'_> {
             !matches!(it, ServiceRejection::NoPorts(_)) || !self.awaits_values && is_beside_pods()
         };
         let of_type = || against_type(body).filter(counts);
-        let found = port_names(&body.ports).or_else(|| letters(body).or_else(of_type).filter(is_whole));
+        let found = port_names(&body.ports)
+            .or_else(|| letters(body).or_else(|| same_port(&body.ports)).or_else(of_type).filter(is_whole));
         found.filter(|_| !self.has_kustomization_near(object))
     }
 
@@ -63,6 +66,14 @@ fn port_names(ports: &[ServicePort]) -> Option<ServiceRejection<'_>> {
         let mut seen = BTreeSet::new();
         let mut names = ports.iter().filter_map(|port| port.name.set());
         names.find(|name| !seen.insert(name.as_str())).map(ServiceRejection::SamePortName)
+    })
+}
+
+fn same_port(ports: &[ServicePort]) -> Option<ServiceRejection<'_>> {
+    let mut seen = BTreeSet::new();
+    ports.iter().filter(|_| ports.len() > 1).find_map(|port| {
+        let protocol = if port.protocol.is_absent() { "TCP" } else { port.protocol.known()? };
+        port.port.set().filter(|number| !seen.insert((number.value, protocol))).map(ServiceRejection::SamePort)
     })
 }
 
