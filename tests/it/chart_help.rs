@@ -6,7 +6,7 @@ use crate::charts::{BUDGET_OF_WEB, WEB, begin_chart, diff, print, release, repor
 
 /// Asserts that the help of a rule's first finding has some words.
 #[track_caller]
-fn advises(project: &TempDir, rule: &str, words: &str) {
+pub(crate) fn advises(project: &TempDir, rule: &str, words: &str) {
     let report = report(project.path(), &["--isolated", "--select", rule]);
     let help = report["diagnostics"][0]["help"].as_str().unwrap();
     assert!(help.contains(words), "{help}");

@@ -225,3 +225,54 @@ fn a_budget_beside_one_release_does_not_guard_its_twin() {
     assert!(is_missed());
     assert_eq!(diff(project.path(), "missing-pdb"), "");
 }
+
+#[test]
+fn no_hook_is_written_that_unnamed_values_have_no_time_for() {
+    for (path, values) in [
+        ("envs/prod/values.yaml", "global: {region: eu}\ngrace: 5\n"),
+        ("envs/prod/billing-api/values.yaml", "grace: 5\n"),
+        ("envs/prod/values.yaml.tpl", "grace: ${GRACE}\n"),
+        ("tenants/last/values.yaml", "grace: 5\n"),
+        // Helm refuses these without the common ones.
+        ("charts/web/values-eu.yaml", "grace: 5\nis_far: true\n"),
+    ] {
+        let Some((project, write)) = begin_chart("charts/web") else { return };
+        let web = web_with("").replace(
+            "      containers:",
+            "      terminationGracePeriodSeconds: {{ .Values.grace }}\n      containers:",
+        );
+        write("charts/web/templates/web.yaml", &(web + "{{ if .Values.is_far }}# {{ .Values.far.host }}{{ end }}\n"));
+        write("charts/web/values.yaml", "grace: 30\ncolour: red\n");
+        write(".git/HEAD", "");
+        write("charts/web/values-common.yaml", "far: {host: shop.net}\n");
+        write("charts/api/Chart.yaml", "apiVersion: v2\nname: api\nversion: 1.0.0\n");
+        assert!(diff(project.path(), "missing-prestop-delay").contains("preStop"));
+        for tenant in (0..16).filter(|_| path.starts_with("tenants")) {
+            write(&format!("tenants/{tenant}/values.yaml"), "colour: blue\n");
+        }
+        write(path, values);
+        assert_eq!(diff(project.path(), "missing-prestop-delay"), "", "{path}");
+    }
+}
+
+#[test]
+fn no_hook_is_written_beside_a_component_that_a_script_adds() {
+    let Some((project, write)) = begin_chart("charts/other") else { return };
+    write(".git/HEAD", "");
+    write("web/kustomization.yaml", "resources: [web.yaml]\n");
+    write("web/web.yaml", &web_with(""));
+    let recipe = "apiVersion: kustomize.config.k8s.io/v1alpha1\nkind: Component\n\
+                  patches: [{path: hook.yaml, target: {kind: Deployment, name: web}}]\n";
+    write("drain/kustomization.yaml", recipe);
+    write("drain/hook.yaml", "- {op: add, path: /spec/template/spec/terminationGracePeriodSeconds, value: 5}\n");
+    assert!(diff(project.path(), "missing-prestop-delay").contains("preStop"));
+    write("deploy.sh", "cd web\nkustomize edit add component ../drain\n");
+    assert_eq!(diff(project.path(), "missing-prestop-delay"), "");
+}
+
+#[test]
+fn help_for_a_single_value_names_its_key() {
+    let Some((project, write)) = chart(2, false) else { return };
+    write("order.yaml", &application("parameters: [{name: replicas, value: '1'}]"));
+    crate::chart_help::advises(&project, "single-replica", "give `replicas` the `value: '2'`");
+}

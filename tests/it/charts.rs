@@ -462,7 +462,9 @@ fn values_for_production_count_by_their_name() {
     write("values-prod.yaml", "# An example to copy.\ntype: Recreate\n");
     assert_eq!(severities(&project, "recreate-downtime"), [""; 0]);
     write("values-common.yaml", "type: RollingUpdate\n");
-    assert_eq!(with("RollingUpdate", "Recreate"), [""; 0], "there are layers");
+    assert_eq!(with("RollingUpdate", "Recreate"), ["error"], "on top of the common ones");
+    write("values-base.yaml", "type: RollingUpdate\n");
+    assert_eq!(with("RollingUpdate", "Recreate"), [""; 0], "nobody knows the order of the layers");
 }
 
 #[test]

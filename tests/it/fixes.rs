@@ -322,16 +322,19 @@ fn what_tests_read_and_what_may_have_to_be_alone_among_many_is_left_as_it_is() {
 }
 
 #[test]
-fn a_new_budget_gets_the_prefix_of_its_overlay_once() {
+fn a_new_budget_leaves_prefix_and_namespace_to_its_overlay() {
     let web = "apiVersion: v1\nkind: Service\nmetadata: {name: web}\nspec: {selector: {app: web}, ports: [{port: 80}]}\n---\n\
                apiVersion: apps/v1\nkind: Deployment\nmetadata:\n  name: web\nspec:\n  replicas: 3\n  \
                selector: {matchLabels: {app: web}}\n  template:\n    metadata: {labels: {app: web}}\n    \
                spec: {containers: [{name: web, image: 'shop.net/web:1'}]}\n";
-    let files = [("shop/kustomization.yaml", "namePrefix: eu-\nresources: [web.yaml]\n"), ("shop/web.yaml", web)];
+    let files = [
+        ("shop/kustomization.yaml", "namePrefix: eu-\nnamespace: eu\nresources: [web.yaml]\n"),
+        ("shop/web.yaml", web),
+    ];
     let files: Files = files.iter().map(|(path, text)| ((*path).to_owned(), (*text).to_owned())).collect();
     let config = Config { select: vec!["missing-pdb".to_owned()], ..Config::default() };
     let (fixed, _) = fixed(&files, &config, Applicability::Unsafe);
-    assert!(fixed[1].1.contains("kind: PodDisruptionBudget\nmetadata:\n  name: web\n"), "{}", fixed[1].1);
+    assert!(fixed[1].1.contains("kind: PodDisruptionBudget\nmetadata:\n  name: web\nspec:"), "{}", fixed[1].1);
 }
 
 #[test]

@@ -5,7 +5,7 @@ mod attempts;
 mod tasks;
 mod untried;
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicBool, Ordering};
 
@@ -16,6 +16,7 @@ use self::tasks::Task;
 use super::cache::{Cache, Ingredients};
 use super::given::{Given, Order};
 use super::kept;
+use super::layers::stacked;
 use super::outside::Outside;
 use super::run::Run;
 use super::{Plan, Planned, Texts};
@@ -44,6 +45,9 @@ const FEW: usize = 16;
 /// With how many files of values outside of a chart such a report renders it.
 const FEW_OUTSIDE: usize = 2;
 
+/// And with how many `--fix` does.
+const MOST_OUTSIDE: usize = 64;
+
 impl Plan {
     /// Gives findings in charts their fixes. `renderings` are those in which they were found. Who is not `thorough` leaves
     /// some out where it would take long.
@@ -54,21 +58,32 @@ impl Plan {
         }
     }
 
-    /// The same, and the charts with the files of values that nothing names: no fix may break them either. Those outside
-    /// of a chart may be many for each of many, so that who is not `thorough` does without the fixes then.
+    /// The same, and the charts with the files of values that nothing names, alone and as layers: no fix may break them either.
+    /// Those outside of a chart may be many for each of many, so that who is not `thorough` does without the fixes then.
     fn with_witnesses(&self, thorough: bool) -> Self {
         let mut plan = self.clone();
-        let is_named = |file: &PathBuf| self.runs.iter().any(|run| run.given.files.contains(file));
+        let is_named =
+            |file: &PathBuf| self.runs.iter().any(|run| !run.given.is_guess && run.given.files.contains(file));
         let outside = Outside::among(&self.ids.keys(), &self.texts);
         for planned in self.runs.iter().filter(|planned| planned.given.all_files().next().is_none()) {
-            let mut outside = outside.of(&planned.layout.folder, &self.texts);
-            let environments = planned.layout.environments();
-            outside.retain(|file| !is_named(file) && !environments.contains(file));
-            let is_untried = !thorough && outside.len() > FEW_OUTSIDE;
-            let files = environments.into_iter().filter(|file| !is_named(file)).chain(outside);
-            plan.runs.extend(
-                files.map(|file| Planned { given: Given { is_untried, ..Given::file(&file) }, ..planned.clone() }),
-            );
+            let mut all = planned.layout.environments();
+            let mut outside = outside.of(&planned.layout, &self.texts);
+            outside.retain(|file| !all.contains(file));
+            let most = if thorough { MOST_OUTSIDE } else { FEW_OUTSIDE };
+            let is_untried = outside.iter().filter(|file| !is_named(file)).count() > most;
+            all.extend(outside);
+            let ways = |file: &PathBuf| [vec![file.clone()], stacked(file, &all, self.texts.may_meet_a_fix(file))];
+            let mut sets: BTreeSet<Vec<PathBuf>> = all
+                .iter()
+                .filter(|file| !is_named(file))
+                .take(if is_untried { most } else { all.len() })
+                .flat_map(ways)
+                .collect();
+            sets.retain(|files| {
+                !self.runs.iter().any(|run| run.layout.folder == planned.layout.folder && run.given.files == *files)
+            });
+            let given = |files| Given { files, is_untried, is_installed: true, ..Given::default() };
+            plan.runs.extend(sets.into_iter().map(|files| Planned { given: given(files), ..planned.clone() }));
         }
         plan
     }

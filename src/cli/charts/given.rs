@@ -8,9 +8,12 @@ use std::sync::Arc;
 use foldhash::{HashMap, HashSet};
 use serde_json::{Map, Value as Json};
 
+use super::layers;
 use super::layout::{Layout, is_release_name};
+use super::outside::Outside;
 use super::texts::Texts;
 use crate::cli::exit::Failure;
+use crate::cli::origins::CHART;
 use crate::cli::paths::{in_common, name_of, physical_file, shown, slashes};
 use crate::cli::terminal;
 use crate::cluster::is_kustomization;
@@ -201,18 +204,24 @@ pub(super) fn all<'f>(
             Err(None) => {}
         }
     }
-    let is_example = |file: &Path| texts.read(file).is_ok_and(|text| helm::is_example(&text));
-    for layout in layouts.iter().filter(|layout| layout.is_asked) {
-        let Some(file) = layout.production().filter(|file| ids.contains_key(file) && !is_example(file)) else {
-            continue;
-        };
-        let is_told = |given: &Given| given.order.is_some() || given.files.contains(&file);
-        if !all.iter().any(|(other, given)| other.folder == layout.folder && is_told(given)) {
-            all.push((Arc::clone(layout), Given { files: vec![file], is_guess: true, ..Given::default() }));
-        }
-    }
+    guess_production(&mut all, layouts, ids, texts);
     share_names(&mut all);
     (all, unknown)
+}
+
+/// Adds the values that are called after production, for charts that nothing orders.
+fn guess_production(all: &mut Vec<Rendered>, layouts: &[Arc<Layout>], ids: &HashMap<PathBuf, SourceId>, texts: &Texts) {
+    let counts = |file: &PathBuf| ids.contains_key(file) && !texts.read(file).is_ok_and(|text| helm::is_example(&text));
+    let common =
+        LazyCell::new(|| Outside::among(&ids.keys().filter(|it| it.ends_with(CHART) || layers::is_common(it)), texts));
+    for layout in layouts.iter().filter(|layout| layout.is_asked) {
+        let files = layers::production(&layout.environments(), || common.of(layout, texts));
+        let Some(files) = files.filter(|files| files.iter().all(counts)) else { continue };
+        let is_told = |given: &Given| given.order.is_some() || files.last().is_some_and(|it| given.files.contains(it));
+        if !all.iter().any(|(other, given)| other.folder == layout.folder && is_told(given)) {
+            all.push((Arc::clone(layout), Given { files, is_guess: true, ..Given::default() }));
+        }
+    }
 }
 
 /// Where all releases of a chart have one name, its templates may count on that, whatever the values are.
@@ -436,7 +445,7 @@ fn configured<'l>(
 ) -> Result<(&'l Arc<Layout>, Given), Option<Failure>> {
     let folder = physical_file(Path::new(&chart.path.location));
     let file = |file: &Path| shown(file, here);
-    if !folder.join(crate::cli::origins::CHART).is_file() {
+    if !folder.join(CHART).is_file() {
         let failure = Failure::new(format!("the configuration names a chart that is not there: `{}`", file(&folder)));
         return Err(Some(failure.help("give the folder of its `Chart.yaml`, relative to that of the configuration")));
     }

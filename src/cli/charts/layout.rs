@@ -13,7 +13,7 @@ use super::given::Given;
 use super::packed;
 use crate::cli::helm::Scratch;
 use crate::cli::origins::CHART;
-use crate::compose::helm::{FOLDERS_OF_VALUES, RELEASE, first, for_production, is_for_environment, leans_on};
+use crate::compose::helm::{FOLDERS_OF_VALUES, RELEASE, first, is_for_environment, leans_on};
 use crate::source::{SourceId, Span};
 use crate::yaml::{Node, Value};
 
@@ -260,14 +260,6 @@ impl Layout {
             file.strip_prefix(&self.folder).is_ok_and(|path| is_for_environment(&crate::cli::paths::slashes(path)))
         };
         files.filter(is_one).collect()
-    }
-
-    /// The one of these that is called after production.
-    pub(super) fn production(&self) -> Option<PathBuf> {
-        let inside =
-            |file: &PathBuf| Some(crate::cli::paths::slashes(file.strip_prefix(&self.folder).ok()?).into_owned());
-        let paths: Vec<String> = self.environments().iter().filter_map(inside).collect();
-        for_production(&paths).map(|path| self.folder.join(path))
     }
 
     /// The file that Helm calls `web/charts/api/templates/a.yaml`.

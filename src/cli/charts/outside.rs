@@ -4,11 +4,13 @@ use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
 use super::Texts;
+use super::layers::is_stage;
+use super::layout::Layout;
 use crate::cli::origins::CHART;
 use crate::cli::paths::{in_common, name_of};
 use crate::model::may_meet_a_fix;
 
-/// With how many of them a chart is rendered at most: the nearest ones.
+/// With how many of them a chart is rendered that have no word of what fixes depend on: the nearest ones.
 const MOST: usize = 16;
 
 /// Such files of a project, with their keys.
@@ -16,7 +18,7 @@ pub(super) struct Outside<'p> {
     files: Vec<(&'p Path, BTreeSet<String>)>,
     /// The folders of the project's charts.
     folders: BTreeSet<&'p Path>,
-    /// What they are called.
+    /// The words of their names.
     charts: BTreeSet<String>,
 }
 
@@ -40,26 +42,44 @@ impl<'p> Outside<'p> {
         };
         Self {
             files: files.clone().filter(is_one).filter_map(read).collect(),
-            charts: charts.iter().copied().map(name_of).collect(),
+            charts: charts.iter().map(|folder| words(&name_of(folder))).collect(),
             folders: charts,
         }
     }
 
-    /// Those that may be for a chart: its own values have most of their keys, and they are not called after another one alone.
-    pub(super) fn of(&self, chart: &Path, texts: &Texts) -> Vec<PathBuf> {
-        let Ok(own) = texts.read(&chart.join("values.yaml")) else { return Vec::new() };
-        let (own, name) = (top_keys(&own), name_of(chart));
+    /// Those that may be for a chart: it has most of their keys, and they are not called after another one alone.
+    pub(super) fn of(&self, layout: &Layout, texts: &Texts) -> Vec<PathBuf> {
+        let chart = &layout.folder;
+        let inner = layout.below.iter().flatten().chain(layout.dependencies.iter().map(|(alias, _)| alias));
+        let mut own = top_keys(&texts.read(&chart.join("values.yaml")).unwrap_or_default());
+        own.extend(inner.clone().cloned());
+        let names: BTreeSet<String> = inner.chain([&name_of(chart)]).map(|name| words(name)).collect();
+        let is_for_other = |file: &Path| {
+            let way: Vec<String> =
+                file.iter().skip(in_common(file, chart)).map(|it| words(&it.to_string_lossy())).collect();
+            !names.iter().any(|name| way.iter().any(|step| step.contains(name)))
+                && self.charts.iter().any(|other| way.iter().any(|step| step.starts_with(other)))
+        };
         let is_for_it = |(file, keys): &&(&Path, BTreeSet<String>)| {
-            let way: PathBuf = file.components().skip(in_common(file, chart)).collect();
-            let way = words(&way.to_string_lossy());
-            2 * keys.intersection(&own).count() > keys.len()
+            has_most(&own, keys)
                 && file.ancestors().find(|it| self.folders.contains(it)).is_none_or(|folder| folder == chart)
-                && (way.contains(&words(&name)) || !self.charts.iter().any(|other| way.contains(&words(other))))
+                && !is_for_other(file)
         };
         let mut files: Vec<&Path> = self.files.iter().filter(is_for_it).map(|(file, _)| *file).collect();
         files.sort_by_key(|file| (std::cmp::Reverse(in_common(file, chart)), *file));
-        files.into_iter().take(MOST).map(Path::to_owned).collect()
+        let counts = |(rank, file): &(usize, &Path)| *rank < MOST || texts.may_meet_a_fix(file);
+        files.into_iter().enumerate().filter(counts).map(|(_, file)| file.to_owned()).collect()
     }
+}
+
+/// Whether a file is called as values are, and those of a chart have most of its keys.
+pub(in crate::cli) fn are_values_for(file: &Path, text: &str, of_chart: impl FnOnce() -> Option<String>) -> bool {
+    is_called_values(file) && of_chart().is_some_and(|own| has_most(&top_keys(&own), &top_keys(text)))
+}
+
+/// Any chart takes `global`.
+fn has_most(own: &BTreeSet<String>, keys: &BTreeSet<String>) -> bool {
+    keys.intersection(own).count() > keys.difference(own).filter(|key| *key != "global").count()
 }
 
 /// `envs/prod/values.yaml`, `values/prod.yaml`
@@ -68,9 +88,11 @@ fn is_called_values(file: &Path) -> bool {
     says_so(file) || file.parent().is_some_and(says_so)
 }
 
-/// The words of a name, each between blanks.
+/// The words of a name, each between blanks, without first ones that any values may have: ` api yaml ` for `prod-api.yaml`.
 fn words(name: &str) -> String {
-    format!(" {} ", name.replace(|letter: char| !letter.is_alphanumeric(), " "))
+    let all: Vec<&str> = name.split(|letter: char| !letter.is_alphanumeric()).collect();
+    let first = all.iter().position(|word| *word != "values" && !is_stage(word)).unwrap_or(0);
+    format!(" {} ", all.get(first..).unwrap_or_default().join(" "))
 }
 
 /// The keys in the first column of a text.

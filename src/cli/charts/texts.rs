@@ -10,6 +10,13 @@ use std::path::{Path, PathBuf};
 pub(in crate::cli) struct Texts(BTreeMap<PathBuf, String>);
 
 impl Texts {
+    /// Whether a file of values has a word of what fixes depend on.
+    pub(super) fn may_meet_a_fix(&self, file: &Path) -> bool {
+        self.read(file).is_ok_and(|text| {
+            text.lines().any(|line| crate::model::may_meet_a_fix(line.split('#').next().unwrap_or(line)))
+        })
+    }
+
     /// What a file says.
     pub(super) fn read(&self, file: &Path) -> io::Result<Cow<'_, str>> {
         self.get(file).map_or_else(|| std::fs::read_to_string(file).map(Cow::Owned), |text| Ok(Cow::Borrowed(text)))

@@ -12,7 +12,7 @@ use std::path::{Path, PathBuf};
 
 use ignore::WalkBuilder;
 
-use self::effect::{Effect, effects, is_unit_test, is_version, stray_hook, unread_patch};
+use self::effect::{Effect, by_component, by_template, effects, is_unit_test, is_version, stray_hook, unread_patch};
 use self::terraform::Terraform;
 use crate::cli::beside::read;
 use crate::cli::called::is_of_tasks;
@@ -118,6 +118,8 @@ fn changes_in(top: &Path, rendered: &BTreeSet<PathBuf>, known: &BTreeSet<&Path>)
     let files = walk.flatten().filter(|entry| entry.file_type().is_some_and(|kind| kind.is_file()));
     let path = |file: &Path| slashes(file.strip_prefix(top).unwrap_or(file)).into_owned();
     let (mut changes, mut terraform) = (Vec::new(), Terraform::default());
+    let (mut components, mut adds_components) = (Vec::new(), false);
+    let recipes: Vec<&PathBuf> = rendered.iter().filter(|file| file.ends_with(CHART)).collect();
     for file in files.map(ignore::DirEntry::into_path) {
         let name = name_of(&file);
         let has_ending = |(_, end)| ENDINGS.contains(&end) || OF_TEMPLATES.contains(&end);
@@ -130,6 +132,15 @@ fn changes_in(top: &Path, rendered: &BTreeSet<PathBuf>, known: &BTreeSet<&Path>)
         let webhook = versions::names_old_webhook(&text).then_some(Effect::OldWebhook);
         let of_whole = [versions::too_old(&text).map(Effect::Cluster), webhook, hook, patch];
         changes.extend(of_whole.into_iter().flatten().map(|effect| Change { file: path(&file), effect }));
+        adds_components |= text.contains("edit add component");
+        if is_kustomization(&name) && text.contains("kind: Component") {
+            components.extend(by_component(&file, &text).map(|effect| Change { file: path(&file), effect }));
+        }
+        if !is_rendered {
+            changes.extend(
+                by_template(&file, &text, &recipes).into_iter().map(|effect| Change { file: path(&file), effect }),
+            );
+        }
         if file.extension().is_some_and(|ending| ending == "tf") {
             terraform.add(&file, &text);
             continue;
@@ -140,6 +151,7 @@ fn changes_in(top: &Path, rendered: &BTreeSet<PathBuf>, known: &BTreeSet<&Path>)
         let effects = text.split("\n---").flat_map(|document| effects(&file, document, is_rendered));
         changes.extend(effects.map(|effect| Change { file: path(&file), effect }));
     }
+    changes.extend(components.into_iter().filter(|_| adds_components));
     changes.extend(terraform.effects().into_iter().map(|(file, effect)| Change { file: path(file), effect }));
     changes
 }

@@ -32,18 +32,6 @@ pub fn is_for_environment(path: &str) -> bool {
     }
 }
 
-/// Of such files, the one that has all values for production. None where others are called as layers below it.
-pub fn for_production(paths: &[String]) -> Option<&String> {
-    fn words(path: &str) -> impl Iterator<Item = &str> {
-        path.split(['-', '_', '.', '/'])
-            .filter(|word| !FOLDERS_OF_VALUES.contains(word) && !["yaml", "yml"].contains(word))
-    }
-    let is_layer =
-        |path: &String| words(path).any(|word| ["base", "common", "default", "global", "shared"].contains(&word));
-    let is_it = |path: &&String| ["prd", "prod", "production"].iter().any(|name| words(path).eq([*name]));
-    paths.iter().find(is_it).filter(|_| !paths.iter().any(is_layer))
-}
-
 /// Whether values say in their first lines that they only show what to write.
 pub fn is_example(values: &str) -> bool {
     let heading = values.lines().take(3).take_while(|line| line.starts_with('#'));

@@ -130,9 +130,8 @@ pub(super) fn heed((first, of_first): (&mut Finding, &Built), (later, of_later):
     // A hook that is longer than the grace period is refused, wherever that is.
     let raises =
         |finding: &Finding| finding.help.as_deref().is_some_and(|help| help.contains("terminationGracePeriodSeconds"));
-    let counts =
-        (later.severity != Some(Severity::Info) || first.severity == later.severity || raises(later) && !raises(first))
-            && name(of_first) != name(of_later);
+    let counts = (later.severity != Some(Severity::Info) || first.severity == later.severity || raises(later))
+        && name(of_first) != name(of_later);
     let (Some(help), Some(other)) = (&mut first.help, &later.help) else { return };
     let mut ways = help.split(BUT);
     let usual = ways.next().unwrap_or("");

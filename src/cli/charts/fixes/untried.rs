@@ -7,7 +7,6 @@ use super::Workshop;
 use super::attempts::Before;
 use crate::cli::charts::Planned;
 use crate::cli::origins::CHART;
-use crate::cli::paths::name_of;
 use crate::cluster::DEFAULT_GRACE_PERIOD;
 use crate::compose::helm;
 use crate::finding::Edit;
@@ -50,10 +49,15 @@ impl Workshop<'_> {
         edits.iter().any(|edit| edit.text.contains("preStop") && (was_short || self.is_for_strangers(edit)))
     }
 
-    /// Whether values that were not rendered with an edit have what may not stand beside it: Helm refuses them as they are, or
-    /// they are called as a layer on top of its file, as `values-prod-eu.yaml` is.
+    /// Whether values that Helm refuses as they are have what may not stand beside an edit.
     fn has_untried_rival(&self, edit: &Edit, diagnostic: &Diagnostic, rendered: &BTreeMap<usize, Before>) -> bool {
-        const RIVALS: &[(&str, &str)] = &[("preStop", "preStop"), ("maxUnavailable", "minAvailable")];
+        const RIVALS: &[(&str, &str)] = &[
+            ("preStop", "preStop"),
+            ("preStop", "GracePeriod"),
+            ("preStop", "Recreate"),
+            ("maxUnavailable", "minAvailable"),
+            ("maxUnavailable", "maxSurge: 0"),
+        ];
         let mut rivals: Vec<&str> =
             RIVALS.iter().filter(|(written, _)| edit.text.contains(written)).map(|it| it.1).collect();
         // With fewer pods a budget may block.
@@ -61,16 +65,12 @@ impl Workshop<'_> {
         if rivals.is_empty() {
             return false;
         }
-        let edited = Path::new(self.sources.get(edit.span.source).map_or("", |source| source.location()));
-        let stem = edited.file_stem().map(|stem| format!("{}-", stem.display())).filter(|stem| stem != "values-");
-        self.runs.iter().filter_map(|run| Some((run, &self.plan.runs.get(*run)?.given))).any(|(run, given)| {
-            let is_layer = |file: &Path| {
-                stem.as_ref().is_some_and(|stem| name_of(file).starts_with(stem))
-                    && given.files.iter().all(|it| it != edited)
-            };
-            let mut untried = given.all_files().filter(|file| !rendered.contains_key(run) || is_layer(file));
-            untried.any(|file| self.plan.texts.read(file).is_ok_and(|text| rivals.iter().any(|it| text.contains(it))))
-        })
+        let files_of = |run: &usize| self.plan.runs.get(*run).into_iter().flat_map(|it| it.given.all_files());
+        let tried: BTreeSet<_> =
+            rendered.keys().filter_map(|run| self.plan.runs.get(*run)?.given.files.last()).collect();
+        let refused = self.runs.iter().filter(|run| !rendered.contains_key(run)).flat_map(files_of);
+        let mut texts = refused.filter(|file| !tried.contains(file)).filter_map(|file| self.plan.texts.read(file).ok());
+        texts.any(|text| rivals.iter().any(|it| text.contains(it)))
     }
 
     /// Helm merges values: who sets `minAvailable`, a hook or `maxSurge: 0` would get what the API server refuses. And for a

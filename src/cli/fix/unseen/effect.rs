@@ -2,10 +2,11 @@
 
 use std::cell::LazyCell;
 use std::collections::BTreeSet;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 use crate::cli::beside::read;
 use crate::cli::called::is_of_tasks;
+use crate::cli::charts::are_values_for;
 use crate::cli::origins::CHART;
 use crate::cli::paths::name_of;
 use crate::cluster::{Feature, is_kustomization, makes_budgets};
@@ -85,6 +86,29 @@ pub(super) fn unread_patch(file: &Path, text: &str) -> Option<Effect> {
     let is_part = is_kustomization(&name_of(file)) || recipe.contains(&name_of(file));
     (is_part && recipe.contains("patches"))
         .then(|| Effect::Patch(words(text).chain(words(&recipe)).map(str::to_owned).collect()))
+}
+
+/// What a component may do that a script adds to an overlay.
+pub(super) fn by_component(file: &Path, recipe: &str) -> impl Iterator<Item = Effect> {
+    let named = recipe
+        .split([' ', '\n', '[', ']', ',', '}', '"'])
+        .filter(|word| word.contains(".y") && !word.starts_with('/') && !word.contains(".."));
+    let all = named
+        .filter_map(|path| read(&file.with_file_name(path)))
+        .fold(recipe.to_owned(), |all, text| all + "\n" + &text);
+    let patch = (may_meet_a_fix(&all) && recipe.contains("patches"))
+        .then(|| Effect::Patch(words(&all).map(str::to_owned).collect()));
+    patch.into_iter().chain(all.contains("kind: PodDisruptionBudget").then_some(Effect::Budgets))
+}
+
+/// What a file such as `values.yaml.tpl` may do to the charts of some recipes, once a program has filled it in.
+pub(super) fn by_template(file: &Path, text: &str, recipes: &[&PathBuf]) -> Vec<Effect> {
+    let is_one = file.extension().is_some_and(|end| ["j2", "tftpl", "tmpl", "tpl"].iter().any(|it| end == *it));
+    let fit = recipes
+        .iter()
+        .take_while(|_| is_one)
+        .filter(|it| are_values_for(file, text, || read(&it.with_file_name("values.yaml"))));
+    fit.filter_map(|recipe| by_values(recipe.parent().map(name_of), text)).collect()
 }
 
 fn kustomization_beside(file: &Path) -> Option<String> {

@@ -1,0 +1,106 @@
+//! Which files of values Helm gets together, where only their names tell.
+
+use std::collections::BTreeSet;
+use std::path::{Path, PathBuf};
+
+use crate::cli::paths::{in_common, name_of};
+use crate::compose::helm::FOLDERS_OF_VALUES;
+
+const COMMON: &[&str] = &["base", "common", "global", "shared"];
+const PRODUCTION: &[&str] = &["prd", "prod", "production"];
+
+/// What is installed in place of production, and never on top of it.
+const STAGES: &[&str] = &[
+    "ci",
+    "demo",
+    "dev",
+    "development",
+    "e2e",
+    "kind",
+    "local",
+    "minikube",
+    "preprod",
+    "preview",
+    "qa",
+    "sandbox",
+    "stage",
+    "staging",
+    "stg",
+    "test",
+    "uat",
+];
+
+/// Whether a file is called as one that all environments get first: `values-common.yaml`, `base/values.yaml`.
+pub(super) fn is_common(file: &Path) -> bool {
+    is_only(file, COMMON)
+}
+
+/// Whether a word only says for which environment something is.
+pub(super) fn is_stage(word: &str) -> bool {
+    PRODUCTION.contains(&word) || STAGES.contains(&word)
+}
+
+/// Of a chart's files, the one for production, behind the common one. None where others may be layers as well.
+pub(super) fn production(own: &[PathBuf], common_outside: impl FnOnce() -> Vec<PathBuf>) -> Option<Vec<PathBuf>> {
+    let production = own.iter().find(|file| is_only(file, PRODUCTION))?;
+    let may_be_layer = |file: &&PathBuf| words(file).iter().any(|it| it == "default" || COMMON.contains(&it.as_str()));
+    let layers: BTreeSet<PathBuf> = own.iter().filter(may_be_layer).cloned().chain(common_outside()).collect();
+    (layers.len() <= 1 && layers.iter().all(|it| is_common(it)))
+        .then(|| layers.into_iter().chain([production.clone()]).collect())
+}
+
+/// A file behind those that it may be a layer on: the nearest common one, and `prod` for `prod-eu`. One that names no
+/// environment is taken for a layer on production, if it `matters`.
+pub(super) fn stacked(file: &Path, all: &[PathBuf], matters: bool) -> Vec<PathBuf> {
+    let own = words(file);
+    let nearest = |is_it: &dyn Fn(&Path) -> bool| {
+        all.iter().filter(|it| *it != file && !is_common(file) && is_it(it)).max_by_key(|it| in_common(it, file))
+    };
+    let is_wider = |other: &Path| {
+        let theirs = words(other);
+        theirs.len() < own.len() && theirs.is_subset(&own) && theirs.iter().any(|word| is_stage(word))
+    };
+    let is_for_any = matters && !own.iter().any(|word| is_stage(word));
+    let stage = nearest(&|other| is_wider(other) || is_for_any && is_only(other, PRODUCTION));
+    nearest(&is_common).into_iter().chain(stage).cloned().chain([file.to_owned()]).collect()
+}
+
+fn is_only(file: &Path, names: &[&str]) -> bool {
+    let words = words(file);
+    words.len() == 1 && names.iter().any(|name| words.contains(*name))
+}
+
+/// What tells a file from other values: the words of its name, or else those of its folder.
+fn words(file: &Path) -> BTreeSet<String> {
+    let tells = |word: &&str| !FOLDERS_OF_VALUES.contains(word) && !["yaml", "yml"].contains(word);
+    let of =
+        |path: &Path| name_of(path).split(['-', '_', '.']).filter(tells).map(str::to_owned).collect::<BTreeSet<_>>();
+    file.ancestors().take(2).map(of).find(|words| !words.is_empty()).unwrap_or_default()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn paths(names: &str) -> Vec<PathBuf> {
+        names.split(' ').map(PathBuf::from).collect()
+    }
+
+    #[test]
+    fn a_file_lies_on_those_with_wider_names() {
+        let all = paths("base/values.yaml prod.yaml dev.yaml prod-eu.yaml ha.yaml");
+        let on = |file| stacked(Path::new(file), &all, true);
+        assert_eq!(on("prod-eu.yaml"), paths("base/values.yaml prod.yaml prod-eu.yaml"));
+        assert_eq!(on("ha.yaml"), paths("base/values.yaml prod.yaml ha.yaml"));
+        assert_eq!(on("dev.yaml"), paths("base/values.yaml dev.yaml"));
+        assert_eq!(on("base/values.yaml"), paths("base/values.yaml"));
+    }
+
+    #[test]
+    fn production_is_not_guessed_on_unclear_layers() {
+        let of = |names| production(&paths(names), Vec::new);
+        assert_eq!(of("prod.yaml common.yaml dev.yaml"), Some(paths("common.yaml prod.yaml")));
+        assert_eq!(of("prod.yaml common.yaml global.yaml"), None);
+        assert_eq!(of("prod.yaml common-eu.yaml"), None);
+    }
+}
