@@ -26,6 +26,8 @@
 #             once may never be seen running.
 # standby     a script that a readiness probe runs where a second one is made to wait for that lock, and to take over
 # expendable  whether many run it without a volume, and get along with the loss
+# copy        a variable with the value by which it gets all data from another server when it starts
+# in_memory   flags with their values that together let it write nothing down
 # partner     a server whose data have to last as long as its own, where a variable with this end names one
 # source      what happens to the second one, or why there must not be any
 
@@ -39,6 +41,7 @@
   own_volume: {folder: /var/lib/postgresql/data, before: 18}
   variables: [PGDATA]
   flags: [-D]
+  copy: POSTGRESQL_REPLICATION_MODE=slave
   without: [psql, pg_dump, pg_dumpall, pg_basebackup, pg_isready, pgbench]
   source: https://github.com/helm/charts/pull/6343
 
@@ -108,6 +111,7 @@
   folders: [/data, /bitnami/redis, /bitnami/valkey]
   bitnami: [/bitnami/redis, /bitnami/valkey]
   flags: [--dir]
+  in_memory: [[--save, ""], [--appendonly, "no"]]
   without: [redis-cli, valkey-cli, --sentinel, redis-sentinel]
   expendable: true
   source: https://dragonflydb.io/faq/how-to-configure-redis-as-persistent-cache

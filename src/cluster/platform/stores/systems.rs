@@ -5,7 +5,7 @@ use std::sync::LazyLock;
 use foldhash::HashMap;
 use serde::Deserialize;
 
-use super::{is_within, made_of_others, may_hold_data};
+use super::folders::{is_within, made_of_others, may_hold_data};
 use crate::cluster::ContainerRef;
 use crate::cluster::platform::alone::{election_by_flag, is_in_front};
 use crate::cluster::platform::data;
@@ -49,6 +49,9 @@ pub(super) struct System {
     pub(super) standby: Option<String>,
     #[serde(default)]
     pub(super) expendable: bool,
+    pub(super) copy: Option<String>,
+    #[serde(default)]
+    in_memory: Vec<(String, String)>,
     #[serde(default)]
     pub(super) partner: Option<Partner>,
     #[cfg_attr(not(test), expect(dead_code, reason = "for people, and for the test that each row has one"))]
@@ -96,6 +99,13 @@ impl OwnVolume {
 }
 
 impl System {
+    /// Whether a server is told to write nothing down.
+    pub(super) fn saves_nothing(&self, container: ContainerRef<'_>) -> bool {
+        let pairs = || container.words().zip(container.words().skip(1));
+        !self.in_memory.is_empty()
+            && self.in_memory.iter().all(|(flag, value)| pairs().any(|it| it == (Some(flag), Some(value))))
+    }
+
     /// Whether an image is its official one.
     pub(super) fn is_official(&self, image: &Image<'_>) -> bool {
         self.images.iter().any(|name| image.is_official(name))
