@@ -184,6 +184,12 @@ fn finding(cluster: &Cluster, workload: WorkloadRef<'_>, rejection: &Rejection<'
                 .label("not in capitals")
                 .help(format!("write `{field}: {}`", written.to_ascii_uppercase()))
         }
+        Rejection::HostPort(port, own) => Finding::at(
+            port.place(),
+            format!("{refused}: with `hostNetwork`, port {} cannot lead to {own}", port.value),
+        )
+        .label("not the `containerPort`")
+        .help(format!("remove `hostPort`, and let clients call {own}; or do without `hostNetwork`")),
         Rejection::TwoValues(variable) => {
             Finding::at(variable.place, format!("{refused}: `{}` has both `value` and `valueFrom`", variable.name))
                 .label("two values")

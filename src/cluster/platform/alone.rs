@@ -181,8 +181,12 @@ impl Cluster<'_> {
     /// Whether the pods of a workload form a group that may refuse a member of another version.
     /// Source: <https://www.keycloak.org/server/update-compatibility>
     pub(in crate::cluster) fn takes_one_version(&self, workload: WorkloadRef<'_>) -> bool {
-        let mut images = self.containers(workload).filter_map(|container| container.container.image());
-        images.any(|image| ["flink", "hazelcast", "ignite", "keycloak"].contains(&Image::parse(image).name))
+        const GROUPS: &[&str] = &["flink", "hazelcast", "ignite", "keycloak"];
+        self.containers(workload).any(|it| {
+            // Programs have some of them built in.
+            let ports = it.ports.iter().filter_map(|port| port.name.known().map(String::as_str));
+            it.image().map(|image| Image::parse(image).name).into_iter().chain(ports).any(|name| GROUPS.contains(&name))
+        })
     }
 
     /// Where something says that a pod keeps what it knows to itself, so that a second one would answer otherwise.

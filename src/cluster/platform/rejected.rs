@@ -11,7 +11,7 @@ pub use self::service::ServiceRejection;
 use crate::cluster::relations::select::{Match, matches};
 use crate::cluster::{Cluster, Distance, Feature, Of, WorkloadRef, port_name_mistake};
 use crate::model::{
-    Actions, Autoscaler, AutoscalerKind, BARE_COLON, Body, Container, EnvVar, Field, Label, Labels, Object,
+    Actions, Autoscaler, AutoscalerKind, BARE_COLON, Body, Container, EnvVar, Field, Label, Labels, Object, PodSpec,
     PodTemplate, Probe, Problem, Selector, Spanned, Volume, WorkloadKind,
 };
 use crate::near::nearest;
@@ -41,6 +41,8 @@ pub enum Rejection<'c> {
     NoImage(&'c Container, Option<&'c str>),
     /// Two ports of a container have one name: the second, and the first.
     SamePortName(&'c Container, &'c Spanned<String>, Span),
+    /// On the network of its node, a `hostPort` is not the `containerPort`: the one, and the other.
+    HostPort(&'c Spanned<i64>, i64),
     /// A volume is two things at once, by these fields.
     Volume(&'c Volume, &'c [Spanned<String>; 2]),
     /// A container requests more than its own limit: both, as written.
@@ -114,6 +116,7 @@ impl Cluster<'_> {
         let mut found: Vec<Rejection<'_>> = found.collect();
         if !self.may_be_completed(workload) {
             found.extend(lacks(workload));
+            found.extend(host_port_rejection(&template.spec));
             let is_explained = |it: &Required| {
                 self.has_misspelled_field_in(workload.object.span)
                     || self.awaits_values && ["port", "topologyKey"].contains(&it.field)
@@ -212,7 +215,8 @@ impl Cluster<'_> {
     /// Whether a name stands for one that whoever installs the chart has to give: `someSecretName`.
     pub fn is_name_to_give(&self, name: &str) -> bool {
         let name = name.to_ascii_lowercase();
-        self.awaits_values && ["some", "my", "your", "change", "replace"].iter().any(|start| name.starts_with(start))
+        self.awaits_values
+            && ["some", "my", "your", "change", "replace", "no-"].iter().any(|start| name.starts_with(start))
     }
 
     /// Whether Kustomize may give a workload the same labels in its selector and its pods: there is a kustomization near
@@ -435,6 +439,15 @@ fn success_rejections(container: &Container) -> impl Iterator<Item = Rejection<'
     probes.into_iter().filter_map(|(name, probe)| {
         let successes = probe.as_ref()?.success_threshold.set().filter(|successes| successes.value > 1)?;
         Some(Rejection::Successes(container, name, successes))
+    })
+}
+
+/// Source: kubernetes `pkg/apis/core/validation/validation.go`, `validatePodHostNetworkDeps`.
+fn host_port_rejection(spec: &PodSpec) -> Option<Rejection<'_>> {
+    spec.host_network.known().filter(|is_on| **is_on)?;
+    spec.containers.iter().flat_map(|it| &it.ports).find_map(|port| {
+        let (of_host, own) = (port.host_port.set()?, *port.port.known()?);
+        (of_host.value != 0 && of_host.value != own).then_some(Rejection::HostPort(of_host, own))
     })
 }
 

@@ -6,14 +6,16 @@ use super::Run;
 use crate::cli::helm::Refusal;
 use crate::cli::origins::CHART;
 use crate::compose::{Open, Rendering, helm};
-use crate::model::{Problem, ProblemKind};
+use crate::model::{Problem, ProblemKind, is_token};
 use crate::source::{Span, to_u32};
 use crate::yaml::{self, SyntaxError};
 
 /// What to do about the usual mistakes in a template.
 fn help_for(words: &str) -> Option<&'static str> {
     match words {
-        "unexpected EOF" => Some("close each `if`, `range`, `with` and `define` by an `{{ end }}`"),
+        "unexpected EOF" | "unexpected <define> in command" => {
+            Some("close each `if`, `range`, `with` and `define` by an `{{ end }}`")
+        }
         "bad character U+002D '-'" => Some("no name may have a dash: read such a key by `index .Values \"a-key\"`"),
         "undefined variable \"$labels\"" | "undefined variable \"$value\"" => {
             Some("if it is for Prometheus, let Helm print it as a text: `{{ \"{{ $value }}\" }}`")
@@ -63,7 +65,8 @@ impl Run<'_> {
             let SyntaxError { span, message, help, related, .. } =
                 documents.find_map(|range| yaml::parse(*self.ids.get(file)?, &text, range).error)?;
             let is_template =
-                ["{{", "{%", "<%", "$", ": @", ": {@", ": %", "***"].iter().any(|mark| text.contains(mark));
+                ["{{", "{%", "<%", "$", ": @", ": {@", ": %", "***"].iter().any(|mark| text.contains(mark))
+                    || text.lines().any(stands_for_lines);
             (!is_template).then_some(Problem { kind: ProblemKind::Syntax, span, message, help, related, repair: None })
         })
     }
@@ -124,6 +127,13 @@ impl Run<'_> {
         });
         (place, words.to_owned())
     }
+}
+
+/// Whether a line only has a word that a program puts others in place of: `<ANNOTATIONS>`, `__MORE_KEYS__`.
+fn stands_for_lines(line: &str) -> bool {
+    let line = line.trim();
+    let word = line.trim_matches(['<', '>', '_', '@', '%']);
+    is_token(word) || word.len() + 2 <= line.len() && !word.is_empty() && word.bytes().all(|it| it.is_ascii_uppercase())
 }
 
 const DEPENDENCIES: &str = "its dependencies";
