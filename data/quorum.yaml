@@ -20,6 +20,7 @@
 # even        how bad an even number is: `warning` (the default; two are an error), `groups` (members vote in groups of
 #             three or so, so that only two are an error), or `info`
 # leaves      whether a member that stops in order leaves the group, which then counts anew
+# admits      the command without which a new pod is no member
 # source      where the system's documentation says so
 
 - name: etcd
@@ -63,6 +64,7 @@
   flags: [--replSet, MONGODB_REPLICA_SET_NAME, MONGODB_REPLICA_SET_MODE]
   without: [mongosh, mongos, mongodump, MONGODB_REPLICA_SET_MODE=arbiter, MONGODB_REPLICA_SET_MODE=hidden]
   group: [--replSet, MONGODB_REPLICA_SET_NAME]
+  admits: rs.add()
   source: https://www.mongodb.com/docs/manual/core/replica-set-elections/
 
 - name: RabbitMQ

@@ -24,6 +24,8 @@
 - {name: forgejo, source: "https://code.forgejo.org/forgejo-helm/forgejo-helm/src/branch/main/docs/ha-setup.md"}
 - {name: ghost, source: "https://ghost.org/docs/faq/clustering-sharding-multi-server/"}
 - {name: gitea, source: "https://docs.gitea.com/"}
+- {name: gitlab-ce, source: "https://docs.gitlab.com/install/docker/installation/"}
+- {name: gitlab-ee, source: "https://docs.gitlab.com/install/docker/installation/"}
 - {name: gogs, source: "https://github.com/gogs/gogs/issues/5758"}
 - {name: grafana, source: "https://grafana.com/docs/grafana/latest/setup-grafana/set-up-for-high-availability/"}
 - {name: grafana-enterprise, source: "https://grafana.com/docs/grafana/latest/setup-grafana/set-up-for-high-availability/"}

@@ -18,6 +18,8 @@
 - {image: "envoyproxy/envoy", tags: [distroless], source: "https://github.com/envoyproxy/envoy/blob/main/distribution/docker/Dockerfile-envoy"}
 # Ubuntu without programs that ask for a page; bash can do so by itself.
 - {image: "envoyproxy/envoy", lacks: [wget, curl], source: "https://github.com/envoyproxy/envoy/blob/main/distribution/docker/Dockerfile-envoy"}
+- {image: "quay.io/keycloak/keycloak", since: "21", lacks: [wget, curl], source: "https://github.com/keycloak/keycloak/issues/17438"}
+- {image: "nats", since: "2.9", but: [alpine, nanoserver, windows], source: "https://github.com/docker-library/official-images/blob/master/library/nats"}
 - {image: "registry.k8s.io/coredns/*", source: "https://github.com/coredns/coredns/blob/master/Dockerfile"}
 - {image: "coredns/coredns", source: "https://github.com/coredns/coredns/blob/master/Dockerfile"}
 - {image: "kubernetesui/dashboard-*", source: "https://github.com/kubernetes/dashboard/tree/master/modules"}

@@ -14,6 +14,8 @@
 # own_volume  a folder that the makers' image declares as a volume: containerd keeps the data there, and not on what is mounted
 #             further up; `before`: the first major version without it
 # made_by     images of the system's own makers, which Docker Hub does not have as official ones: the ends of their repositories
+# upon        images that add to the official one, by their Dockerfiles; their tags may have its version as `pg16`
+# solitary    whether servers of the official image know nothing of one another without arguments or files
 # begins_in   where those write to as long as nobody names a folder, in words
 # variables   variables of `env` that name another folder
 # flags       arguments that do
@@ -41,6 +43,8 @@
   own_volume: {folder: /var/lib/postgresql/data, before: 18}
   variables: [PGDATA]
   flags: [-D]
+  upon: [pgvector/pgvector, postgis/postgis, timescale/timescaledb]
+  solitary: true
   copy: POSTGRESQL_REPLICATION_MODE=slave
   without: [psql, pg_dump, pg_dumpall, pg_basebackup, pg_isready, pgbench]
   source: https://github.com/helm/charts/pull/6343
@@ -52,6 +56,7 @@
   port: 3306
   folders: [/var/lib/mysql, /bitnami/mysql]
   bitnami: [/bitnami/mysql]
+  solitary: true
   flags: [--datadir]
   without: [mysqldump, mysqladmin, mysqlsh]
   waits: true
@@ -84,6 +89,7 @@
   bitnami: [/bitnami/mongodb]
   own_volume: {folder: /data/db}
   flags: [--dbpath]
+  solitary: true
   without: [mongosh, mongos, mongodump, mongoimport]
   source: https://www.oreilly.com/library/view/mongodb-the-definitive/9781449344795/ch20.html
 

@@ -17,7 +17,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
             _ if *is_heard => {
                 let is_unnamed = service.ports.iter().any(|port| port.name.is_absent());
                 let names = if is_unnamed { "; of several ports each needs a `name`" } else { "" };
-                format!("give {title} the port {asked}: its pods listen there, and on none that it leads to{names}")
+                format!("give {title} the port {asked}, too: its pods declare that one, and none that it leads to{names}")
             }
             (Some(number), _) if route.object.api_version.value == "networking.k8s.io/v1" && matches!(port.value, PortRef::Name(_)) => {
                 format!("ask for port {number}, the one that {title} has for its pods: `port: {{number: {number}}}`{tls}")

@@ -45,6 +45,8 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
                     .help(format!("{advice}, and tell the members that number"))
             } else if cluster.keeps_apart(workload).is_some() {
                 finding.help(format!("{advice}, once there is a place for it apart from the others"))
+            } else if let Some(command) = quorum.admits {
+                finding.help(format!("{advice}, and admit the new pod by `{command}`, unless a script does"))
             } else {
                 let repair = autoscaler.is_none().then(|| Repair::risky(advice.as_str()));
                 let repair = repair.and_then(|repair| workload.set_in_spec(repair, field, members + 1));

@@ -53,6 +53,8 @@ pub struct Quorum {
     pub has_observers: bool,
     /// Whether members that stop in order count no more, so that only those which are killed cost the majority.
     pub leaves: bool,
+    /// The command without which a new pod is no member.
+    pub admits: Option<&'static str>,
 }
 
 impl Quorum {
@@ -173,6 +175,7 @@ impl Cluster<'_> {
                 even: system.even,
                 has_observers,
                 leaves: system.leaves,
+                admits: system.admits.as_deref(),
             },
         ))
     }

@@ -12,10 +12,11 @@ const ELECTION: &[&str] = &["leaderelect", "enableleaderelection", "leaderelecti
 /// The same for not doing so.
 const NO_ELECTION: &str = "disableleaderelection";
 
-/// Where servers listen that keep data or messages: SQL Server, MQTT, ZooKeeper, MySQL, NATS, PostgreSQL, AMQP, CouchDB,
-/// Redis, Bolt, Vault, Solr, Cassandra, Kafka, Memcached, MongoDB and ActiveMQ.
-const OF_STORES: &[i64] =
-    &[1433, 1883, 2181, 3306, 4222, 5432, 5672, 5984, 6379, 7687, 8200, 8983, 9042, 9092, 11211, 27017, 61616];
+/// Where servers listen that keep data or messages: LDAP, SQL Server, MQTT, ZooKeeper, MySQL, NSQ, NATS, PostgreSQL, AMQP,
+/// CouchDB, Redis, Bolt, Vault, Solr, Cassandra, Kafka, Memcached, MongoDB and ActiveMQ.
+const OF_STORES: &[i64] = &[
+    389, 1433, 1883, 2181, 3306, 4150, 4222, 5432, 5672, 5984, 6379, 7687, 8200, 8983, 9042, 9092, 11211, 27017, 61616,
+];
 
 /// What is said of such a port.
 const LISTENS_AS_STORE: &str = "a server that listens here mostly has data of its own";
@@ -179,13 +180,18 @@ impl Cluster<'_> {
     }
 
     /// Whether the pods of a workload form a group that may refuse a member of another version.
-    /// Source: <https://www.keycloak.org/server/update-compatibility>
+    /// Source: <https://www.keycloak.org/server/update-compatibility>, trinodb/trino#17514
     pub(in crate::cluster) fn takes_one_version(&self, workload: WorkloadRef<'_>) -> bool {
-        const GROUPS: &[&str] = &["flink", "hazelcast", "ignite", "keycloak"];
+        const GROUPS: &[&str] = &["flink", "hazelcast", "ignite", "keycloak", "trino"];
         self.containers(workload).any(|it| {
             // Programs have some of them built in.
             let ports = it.ports.iter().filter_map(|port| port.name.known().map(String::as_str));
-            it.image().map(|image| Image::parse(image).name).into_iter().chain(ports).any(|name| GROUPS.contains(&name))
+            let image = it
+                .image()
+                .filter(|_| !is_in_front(it.container))
+                .and_then(|image| Image::parse(image).name.split('-').next());
+            image.into_iter().chain(ports).any(|name| GROUPS.contains(&name))
+                || it.env.iter().any(|it| ["KC_CACHE", "KC_DB"].contains(&it.name.as_str()))
         })
     }
 

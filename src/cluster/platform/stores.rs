@@ -4,7 +4,7 @@ mod folders;
 mod systems;
 
 use self::folders::{has_settings, made_of_others, named_folders};
-use self::systems::{system_by_image, system_of};
+use self::systems::{System, system_by_image, system_of};
 use super::image::{Image, is_sidecar};
 use crate::cluster::{Cluster, ContainerRef, WorkloadRef};
 use crate::model::{Action, Field, Storage, Volume};
@@ -155,13 +155,26 @@ impl Cluster<'_> {
             return None;
         }
         self.containers(workload).chain(self.native_sidecars(workload)).find_map(|container| {
-            let system = system_of(container)?;
+            let system = system_of(container).filter(|system| !self.has_idle_roles(container, system))?;
             let data = match self.data_of(container, system) {
                 Data::Missed(_) if self.hides_its_folder(container, system) => Data::Unknown,
                 data => data,
             };
             Some(Store { system: &system.name, container, waits: system.waits, expendable: system.expendable, data })
         })
+    }
+
+    /// Whether the file of a member leaves it no role for which it keeps anything, and no variable gives it one.
+    fn has_idle_roles(&self, container: ContainerRef<'_>, system: &System) -> bool {
+        let is_own = |path: &str| system.servers.iter().any(|server| path.ends_with(&format!("/{server}.yml")));
+        system
+            .roles
+            .as_ref()
+            .is_some_and(|roles| container.env.iter().all(|it| it.name != *roles && it.name != "node.data"))
+            && self
+                .mounted_files(container)
+                .iter()
+                .any(|file| is_own(&file.path) && system.is_idle_by(&file.text.value))
     }
 
     /// Whether a workload is a Vault or a SurrealDB that is told to write nothing down.
@@ -190,8 +203,11 @@ impl Cluster<'_> {
         let replicas = self.replicas_of(workload);
         let is_alone = replicas.declared == Some(1) && replicas.lowest <= Some(1);
         // Nothing without settings knows of the others.
-        let is_for_itself = matches!(store.data, Data::ByName(_)) && replicas.declared > Some(0);
-        (ends && (is_alone || is_for_itself)).then_some(store)
+        let is_for_itself = || {
+            matches!(store.data, Data::ByName(_))
+                || system_of(store.container).is_some_and(|it| it.is_solitary(store.container))
+        };
+        (ends && (is_alone || replicas.declared > Some(0) && is_for_itself())).then_some(store)
     }
 
     /// Whether nothing shows that the only server of a workload writes to one of its volumes.

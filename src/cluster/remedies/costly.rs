@@ -24,10 +24,16 @@ impl Cluster<'_> {
 
     /// Whether each update of a workload is such a one.
     pub(crate) fn has_costly_update(&self, workload: WorkloadRef<'_>) -> bool {
+        self.may_lose_data(workload) || self.store_of(workload).is_some_and(|store| self.suffers_from_update(store))
+    }
+
+    /// Whether data may end with a pod of a workload.
+    pub(super) fn may_lose_data(&self, workload: WorkloadRef<'_>) -> bool {
         self.store_in_pod(workload).is_some()
             || self.keeps_data_in_memory(workload)
             || workload.is_long_running() && self.may_lose_files(workload)
-            || self.store_of(workload).is_some_and(|store| self.suffers_from_update(store))
+            || self.store_of(workload).is_some_and(|store| matches!(store.data, Data::Nowhere(_)))
+                && self.fixed_replicas(workload) == Some(1)
     }
 
     /// Whether a second pod of a workload would have other data than the first, and seem to be its copy.
@@ -39,7 +45,6 @@ impl Cluster<'_> {
         let workload = store.container.workload;
         let is_on_folder = || self.obstacles(workload).iter().any(|it| matches!(it.need, Need::Folder(_)));
         self.may_miss_its_volume(store)
-            || matches!(store.data, Data::Nowhere(_)) && self.fixed_replicas(workload) == Some(1)
             || !store.expendable && self.rollouts_of(workload).any(|it| it.surge > 0) && is_on_folder()
     }
 

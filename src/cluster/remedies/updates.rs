@@ -202,9 +202,11 @@ impl Cluster<'_> {
         } else if self.other_users(workload).next().is_some() {
             format!("{shared}, as others mount the old one, too")
         } else if workload.is_stateful() {
-            format!("{shared}, or to one per pod by `volumeClaimTemplates`, for which it has to be created anew")
+            format!(
+                "if its pods can share them, {shared}; else to one per pod by `volumeClaimTemplates`, for which it has to be created anew"
+            )
         } else {
-            format!("{shared}, or into a StatefulSet with a claim per pod")
+            format!("if its pods can share them, {shared}; else into a StatefulSet with a claim per pod")
         }
     }
 

@@ -64,7 +64,10 @@ impl Project<'_> {
                 variants::heed((&mut other.finding, first), (&diagnostic.finding, later));
             }
             other.finding.repair = agreed(other.finding.repair.take(), diagnostic.finding.repair.as_ref());
-            if other.object == diagnostic.object
+            // Each release of a chart may have a namespace of its own.
+            let is_namesake =
+                other.object.as_ref().zip(diagnostic.object.as_ref()).is_some_and(|(a, b)| a.name == b.name);
+            if (other.object == diagnostic.object || is_template && is_namesake)
                 && differs_in_numbers(&other.finding.message, &diagnostic.finding.message)
             {
                 let others = in_others.entry(place).or_default();

@@ -62,6 +62,7 @@ pub(super) struct System {
     pub(super) even: Even,
     #[serde(default)]
     pub(super) leaves: bool,
+    pub(super) admits: Option<String>,
     #[cfg_attr(not(test), expect(dead_code, reason = "for people, and for the test that each row has one"))]
     source: String,
 }

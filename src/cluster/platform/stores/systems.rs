@@ -5,7 +5,7 @@ use std::sync::LazyLock;
 use foldhash::HashMap;
 use serde::Deserialize;
 
-use super::folders::{is_within, made_of_others, may_hold_data};
+use super::folders::{has_settings, is_within, made_of_others, may_hold_data};
 use crate::cluster::ContainerRef;
 use crate::cluster::platform::alone::{election_by_flag, is_in_front};
 use crate::cluster::platform::data;
@@ -18,10 +18,10 @@ use crate::model::Storage;
 pub(super) struct System {
     pub(super) name: String,
     pub(super) images: Vec<String>,
-    servers: Vec<String>,
+    pub(super) servers: Vec<String>,
     #[serde(default)]
     runs_args: bool,
-    roles: Option<String>,
+    pub(super) roles: Option<String>,
     pub(super) folders: Vec<String>,
     #[serde(default)]
     port: Option<i64>,
@@ -31,6 +31,10 @@ pub(super) struct System {
     bitnami: Vec<String>,
     #[serde(default)]
     made_by: Vec<String>,
+    #[serde(default)]
+    upon: Vec<String>,
+    #[serde(default)]
+    solitary: bool,
     #[serde(default)]
     begins_in: Option<String>,
     #[serde(default)]
@@ -77,13 +81,12 @@ pub(super) struct OwnVolume {
 
 impl OwnVolume {
     fn is_in(&self, image: &Image<'_>) -> bool {
-        let major = image.version().first().copied();
-        self.before.is_none_or(|before| major.is_some_and(|major| major < before))
+        self.before.is_none_or(|before| major(image).is_some_and(|major| major < before))
     }
 
     /// Whether it was at a path, and the version of an image has it no more.
     pub(super) fn was_at(&self, path: &str, image: &Image<'_>) -> bool {
-        !image.version().is_empty() && !self.is_in(image) && path.trim_end_matches('/') == self.folder
+        major(image).is_some() && !self.is_in(image) && path.trim_end_matches('/') == self.folder
     }
 
     /// Whether it hides what is mounted at a path. The runtime lets go of it only for a mount at the very same path.
@@ -98,7 +101,32 @@ impl OwnVolume {
     }
 }
 
+/// The major version of the server in an image: 16 of `16.2`, and of `0.8.0-pg16`.
+fn major(image: &Image<'_>) -> Option<u32> {
+    let named = image.tag?.split(['-', '.']).find_map(|part| part.strip_prefix("pg")?.parse().ok());
+    named.or_else(|| image.version().first().copied())
+}
+
 impl System {
+    /// Whether nothing in a pod can tell its server of others.
+    pub(super) fn is_solitary(&self, container: ContainerRef<'_>) -> bool {
+        let spec = container.workload.template.as_ref().map(|template| &template.spec);
+        self.solitary
+            && container.image().is_some_and(|image| self.is_official(&Image::parse(image)))
+            && container.words().next().is_none()
+            && !has_settings(container)
+            && spec.is_some_and(|spec| spec.containers.len() == 1 && spec.init_containers.is_empty())
+    }
+
+    /// Whether a file of settings leaves a member no role for which it keeps anything.
+    pub(super) fn is_idle_by(&self, settings: &str) -> bool {
+        let value =
+            |key: &str| settings.lines().find_map(|line| Some(line.strip_prefix(key)?.strip_prefix(':')?.trim()));
+        let is_set = |setting: &str| setting.split_once('=').is_some_and(|(key, due)| value(key) == Some(due));
+        self.roles.as_deref().and_then(value).is_some_and(|roles| roles.ends_with(']') && are_idle(roles))
+            || self.without.iter().any(|all| all.split(' ').all(is_set))
+    }
+
     /// Whether a server is told to write nothing down.
     pub(super) fn saves_nothing(&self, container: ContainerRef<'_>) -> bool {
         let pairs = || container.words().zip(container.words().skip(1));
@@ -106,9 +134,10 @@ impl System {
             && self.in_memory.iter().all(|(flag, value)| pairs().any(|it| it == (Some(flag), Some(value))))
     }
 
-    /// Whether an image is its official one.
+    /// Whether an image is its official one, or only adds to that.
     pub(super) fn is_official(&self, image: &Image<'_>) -> bool {
         self.images.iter().any(|name| image.is_official(name))
+            || self.upon.iter().any(|end| image.last(2) == end) && !image.tag.is_some_and(|tag| tag.contains("bitnami"))
     }
 
     /// Whether an image is that, or one of its own makers.
@@ -129,11 +158,8 @@ impl System {
 
     /// Whether a member has roles, and none for which it keeps anything.
     fn only_passes_on(&self, container: ContainerRef<'_>) -> bool {
-        const IDLE: &[&str] = &["", "ingest", "ml", "remote_cluster_client", "transform"];
         let entry = self.roles.as_ref().and_then(|name| container.env.iter().rfind(|it| it.name == *name));
-        entry.and_then(|it| it.value.as_deref()).is_some_and(|roles| {
-            !roles.is_empty() && roles.split(['[', ']', ',', ' ', '"']).all(|role| IDLE.contains(&role))
-        })
+        entry.and_then(|it| it.value.as_deref()).is_some_and(are_idle)
     }
 
     /// Whether the official image calls its folder after the pod, as nothing gives the server or its host a name.
@@ -174,6 +200,11 @@ impl System {
         };
         self.begins_in.as_ref().or(own_volume).or(usual).filter(|_| self.is_of_makers(image)).map(String::as_str)
     }
+}
+
+fn are_idle(roles: &str) -> bool {
+    const IDLE: &[&str] = &["", "ingest", "ml", "remote_cluster_client", "transform"];
+    !roles.is_empty() && roles.split(['[', ']', ',', ' ', '"']).all(|role| IDLE.contains(&role))
 }
 
 static SYSTEMS: LazyLock<Vec<System>> = LazyLock::new(|| data::rows(include_str!("../../../../data/stores.yaml")));

@@ -95,6 +95,7 @@ pub(super) const OF_TRIALS: &[&str] = &[
     "previews",
     "review-apps",
     "sandbox",
+    "poc",
     "qa",
     "uat",
     "acceptance",
