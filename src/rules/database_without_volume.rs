@@ -53,7 +53,7 @@ fn without(cluster: &Cluster, store: Store<'_>, place: Option<Span>) -> Finding 
     let severity = if is_kept { Severity::Warning } else { Severity::Info };
     Finding::at(at, message)
         .label(label)
-        .help(after_saving(&alone(cluster, workload, &help)) + below_top(store))
+        .help(after_saving(&alone(cluster, store, &help)) + below_top(store))
         .severity(severity)
 }
 
@@ -80,7 +80,7 @@ fn missed(cluster: &Cluster, store: Store<'_>, missed: Missed<'_>) -> Finding {
         ),
     )
     .label("does not use its volume")
-    .help(after_saving(&alone(cluster, workload, &help)) + if is_folder && !is_covered { below_top(store) } else { "" })
+    .help(after_saving(&alone(cluster, store, &help)) + if is_folder && !is_covered { below_top(store) } else { "" })
     .severity(Severity::Warning);
     match volume {
         Some(volume) => finding.because(volume.place.place(), format!("mounted at `{mounted}`")),
@@ -95,7 +95,7 @@ fn outdated(cluster: &Cluster, store: Store<'_>, mounted: &str) -> Finding {
         "this version of {system} does not use the volume at `{mounted}`: container `{name}` does not start, or its data are gone with its pod"
     );
     let workload = store.container.workload;
-    let step = alone(cluster, workload, &taking_turns(cluster, workload, mount_at("/var/lib/postgresql")));
+    let step = alone(cluster, store, &taking_turns(cluster, workload, mount_at("/var/lib/postgresql")));
     let first = "first dump what it has, if it runs, for the change deletes that with the pod";
     Finding::at(store.container.title(), message)
         .label("does not use its volume")
@@ -123,8 +123,12 @@ fn by_name(cluster: &Cluster, store: Store<'_>, volume: &Volume) -> Finding {
 }
 
 /// A step after which several pods would share a folder, with what prevents that.
-fn alone(cluster: &Cluster, workload: WorkloadRef<'_>, step: &str) -> String {
-    let grows = !workload.is_stateful() && cluster.most_replicas(workload).is_some_and(|(most, _)| most > 1);
+fn alone(cluster: &Cluster, store: Store<'_>, step: &str) -> String {
+    let workload = store.container.workload;
+    if workload.is_stateful() && !matches!(store.data, Data::Missed(Missed { volume: Some(_), .. })) {
+        return step.to_owned();
+    }
+    let grows = cluster.most_replicas(workload).is_some_and(|(most, _)| most > 1);
     let first = match (cluster.replicas_of(workload).declared > Some(1), grows) {
         (true, true) => "remove its autoscaler, set `replicas: 1`, and ",
         (true, false) => "set `replicas: 1`, as each pod has other data, and ",

@@ -494,7 +494,7 @@ fn a_hook_for_the_start_is_not_advised_as_a_delay() {
 fn values_with_a_line_to_fill_in_are_not_broken() {
     let Some((chart, write)) = begin_chart("") else { return };
     write("templates/web.yaml", WEB);
-    for (line, errors) in [("<ANNOTATIONS>", 0), ("MORE_KEYS", 0), ("colour red", 1)] {
+    for (line, errors) in [("<ANNOTATIONS>", 0), ("__MORE_KEYS__", 0), ("LOG_LEVEL", 1)] {
         write("values.yaml", &format!("notes:\n  {line}\n  size: 1\n"));
         assert_eq!(severities(&chart, "syntax-error").len(), errors, "{line}");
     }

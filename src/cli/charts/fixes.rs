@@ -59,7 +59,7 @@ impl Plan {
     }
 
     /// The same, and the charts with the files of values that nothing names, alone and as layers: no fix may break them either.
-    /// Those outside of a chart may be many for each of many, so that who is not `thorough` does without the fixes then.
+    /// Those outside of a chart may be many for each of many, so past a limit there are no fixes.
     fn with_witnesses(&self, thorough: bool) -> Self {
         let mut plan = self.clone();
         let is_named =

@@ -1,6 +1,6 @@
 //! Which files of values Helm gets together, where only their names tell.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 
 use crate::cli::paths::{in_common, name_of};
@@ -14,8 +14,11 @@ const STAGES: &[&str] = &[
     "ci",
     "demo",
     "dev",
+    "develop",
     "development",
     "e2e",
+    "int",
+    "integration",
     "kind",
     "local",
     "minikube",
@@ -27,6 +30,7 @@ const STAGES: &[&str] = &[
     "staging",
     "stg",
     "test",
+    "testing",
     "uat",
 ];
 
@@ -44,25 +48,39 @@ pub(super) fn is_stage(word: &str) -> bool {
 pub(super) fn production(own: &[PathBuf], common_outside: impl FnOnce() -> Vec<PathBuf>) -> Option<Vec<PathBuf>> {
     let production = own.iter().find(|file| is_only(file, PRODUCTION))?;
     let may_be_layer = |file: &&PathBuf| words(file).iter().any(|it| it == "default" || COMMON.contains(&it.as_str()));
-    let layers: BTreeSet<PathBuf> = own.iter().filter(may_be_layer).cloned().chain(common_outside()).collect();
-    (layers.len() <= 1 && layers.iter().all(|it| is_common(it)))
+    let is_of_no_other = |file: &PathBuf| {
+        let mut folders = file.parent().into_iter().flatten().skip(in_common(file, production));
+        folders.all(|folder| FOLDERS_OF_VALUES.iter().chain(COMMON).any(|it| folder == *it))
+    };
+    let outside = common_outside().into_iter().filter(is_of_no_other);
+    let layers: BTreeSet<PathBuf> = own.iter().filter(may_be_layer).cloned().chain(outside).collect();
+    // Clusters are called `shared` and `global`, too.
+    (layers.len() <= 1 && layers.iter().all(|it| is_only(it, &["base", "common"])))
         .then(|| layers.into_iter().chain([production.clone()]).collect())
 }
 
 /// A file behind those that it may be a layer on: the nearest common one, and `prod` for `prod-eu`. One that names no
-/// environment is taken for a layer on production, if it `matters`.
+/// environment is taken for a layer on the production beside it, if it `matters`.
 pub(super) fn stacked(file: &Path, all: &[PathBuf], matters: bool) -> Vec<PathBuf> {
     let own = words(file);
-    let nearest = |is_it: &dyn Fn(&Path) -> bool| {
-        all.iter().filter(|it| *it != file && !is_common(file) && is_it(it)).max_by_key(|it| in_common(it, file))
-    };
-    let is_wider = |other: &Path| {
-        let theirs = words(other);
-        theirs.len() < own.len() && theirs.is_subset(&own) && theirs.iter().any(|word| is_stage(word))
-    };
     let is_for_any = matters && !own.iter().any(|word| is_stage(word));
-    let stage = nearest(&|other| is_wider(other) || is_for_any && is_only(other, PRODUCTION));
-    nearest(&is_common).into_iter().chain(stage).cloned().chain([file.to_owned()]).collect()
+    let mut others: Vec<&PathBuf> = all.iter().filter(|it| *it != file && !is_common(file)).collect();
+    others.sort_by_key(|it| in_common(it, file));
+    // Of each rank the nearest one stays.
+    let ranked = others.into_iter().filter_map(|other| {
+        let theirs = words(other);
+        let rank = if is_common(other) {
+            (0, BTreeSet::new())
+        } else if is_for_any && other.parent() == file.parent() && is_only(other, PRODUCTION) {
+            (1, BTreeSet::new())
+        } else if theirs.len() < own.len() && theirs.is_subset(&own) {
+            (theirs.len(), theirs)
+        } else {
+            return None;
+        };
+        Some((rank, other.clone()))
+    });
+    ranked.collect::<BTreeMap<_, _>>().into_values().chain([file.to_owned()]).collect()
 }
 
 fn is_only(file: &Path, names: &[&str]) -> bool {
@@ -91,6 +109,7 @@ mod tests {
         let all = paths("base/values.yaml prod.yaml dev.yaml prod-eu.yaml ha.yaml");
         let on = |file| stacked(Path::new(file), &all, true);
         assert_eq!(on("prod-eu.yaml"), paths("base/values.yaml prod.yaml prod-eu.yaml"));
+        assert_eq!(on("prod-eu-west.yaml"), paths("base/values.yaml prod.yaml prod-eu.yaml prod-eu-west.yaml"));
         assert_eq!(on("ha.yaml"), paths("base/values.yaml prod.yaml ha.yaml"));
         assert_eq!(on("dev.yaml"), paths("base/values.yaml dev.yaml"));
         assert_eq!(on("base/values.yaml"), paths("base/values.yaml"));
@@ -102,5 +121,7 @@ mod tests {
         assert_eq!(of("prod.yaml common.yaml dev.yaml"), Some(paths("common.yaml prod.yaml")));
         assert_eq!(of("prod.yaml common.yaml global.yaml"), None);
         assert_eq!(of("prod.yaml common-eu.yaml"), None);
+        let outside = || paths("envs/common.yaml vault/base/values.yaml");
+        assert_eq!(production(&paths("web/prod.yaml"), outside), Some(paths("envs/common.yaml web/prod.yaml")));
     }
 }

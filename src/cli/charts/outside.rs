@@ -58,7 +58,7 @@ impl<'p> Outside<'p> {
             let way: Vec<String> =
                 file.iter().skip(in_common(file, chart)).map(|it| words(&it.to_string_lossy())).collect();
             !names.iter().any(|name| way.iter().any(|step| step.contains(name)))
-                && self.charts.iter().any(|other| way.iter().any(|step| step.starts_with(other)))
+                && self.charts.iter().any(|other| way.iter().any(|step| is_called(step, other)))
         };
         let is_for_it = |(file, keys): &&(&Path, BTreeSet<String>)| {
             has_most(&own, keys)
@@ -72,9 +72,13 @@ impl<'p> Outside<'p> {
     }
 }
 
-/// Whether a file is called as values are, and those of a chart have most of its keys.
-pub(in crate::cli) fn are_values_for(file: &Path, text: &str, of_chart: impl FnOnce() -> Option<String>) -> bool {
-    is_called_values(file) && of_chart().is_some_and(|own| has_most(&top_keys(&own), &top_keys(text)))
+/// Whether a file is called as values are, after nothing but the chart in a folder, and that has most of its keys.
+pub(in crate::cli) fn are_values_for(file: &Path, text: &str, chart: &Path) -> bool {
+    let name = words(&name_of(file));
+    let own = || top_keys(&std::fs::read_to_string(chart.join("values.yaml")).unwrap_or_default());
+    is_called_values(file)
+        && (!name.contains(" values ") || is_called(&name, " values ") || name.contains(&words(&name_of(chart))))
+        && has_most(&own(), &top_keys(text))
 }
 
 /// Any chart takes `global`.
@@ -88,11 +92,15 @@ fn is_called_values(file: &Path) -> bool {
     says_so(file) || file.parent().is_some_and(says_so)
 }
 
-/// The words of a name, each between blanks, without first ones that any values may have: ` api yaml ` for `prod-api.yaml`.
+/// The words of a name, each between blanks.
 fn words(name: &str) -> String {
-    let all: Vec<&str> = name.split(|letter: char| !letter.is_alphanumeric()).collect();
-    let first = all.iter().position(|word| *word != "values" && !is_stage(word)).unwrap_or(0);
-    format!(" {} ", all.get(first..).unwrap_or_default().join(" "))
+    format!(" {} ", name.replace(|letter: char| !letter.is_alphanumeric(), " "))
+}
+
+/// Whether such words are those of a chart, behind none but what any values may have: `prod-api`, not `billing-api`.
+fn is_called(step: &str, chart: &str) -> bool {
+    let is_usual = |word: &str| word == "values" || word.len() <= 2 || is_stage(word);
+    step.split_once(chart).is_some_and(|(before, _)| before.split(' ').all(is_usual))
 }
 
 /// The keys in the first column of a text.

@@ -119,27 +119,27 @@ fn changes_in(top: &Path, rendered: &BTreeSet<PathBuf>, known: &BTreeSet<&Path>)
     let path = |file: &Path| slashes(file.strip_prefix(top).unwrap_or(file)).into_owned();
     let (mut changes, mut terraform) = (Vec::new(), Terraform::default());
     let (mut components, mut adds_components) = (Vec::new(), false);
-    let recipes: Vec<&PathBuf> = rendered.iter().filter(|file| file.ends_with(CHART)).collect();
+    let charts: Vec<&Path> =
+        rendered.iter().filter(|file| file.ends_with(CHART)).filter_map(|it| it.parent()).collect();
     for file in files.map(ignore::DirEntry::into_path) {
         let name = name_of(&file);
         let has_ending = |(_, end)| ENDINGS.contains(&end) || OF_TEMPLATES.contains(&end);
         let may_be_one = is_of_tasks(&name) || name.rsplit_once('.').is_none_or(has_ending);
         let Some(text) = may_be_one.then(|| read(&file)).flatten().filter(|text| !is_unit_test(text)) else { continue };
         let text = text.replace('\r', "").replace("\\\n", " ");
+        let change = |effect| Change { file: path(&file), effect };
         let is_rendered = rendered.contains(&file);
         let hook = (!is_rendered || is_kustomization(&name)).then(|| stray_hook(&file, &path(&file), &text)).flatten();
         let patch = (!known.contains(&*file)).then(|| unread_patch(&file, &text)).flatten();
         let webhook = versions::names_old_webhook(&text).then_some(Effect::OldWebhook);
         let of_whole = [versions::too_old(&text).map(Effect::Cluster), webhook, hook, patch];
-        changes.extend(of_whole.into_iter().flatten().map(|effect| Change { file: path(&file), effect }));
+        changes.extend(of_whole.into_iter().flatten().map(change));
         adds_components |= text.contains("edit add component");
         if is_kustomization(&name) && text.contains("kind: Component") {
-            components.extend(by_component(&file, &text).map(|effect| Change { file: path(&file), effect }));
+            components.extend(by_component(&file, &text).map(change));
         }
         if !is_rendered {
-            changes.extend(
-                by_template(&file, &text, &recipes).into_iter().map(|effect| Change { file: path(&file), effect }),
-            );
+            changes.extend(by_template(&file, &text, &charts).into_iter().map(change));
         }
         if file.extension().is_some_and(|ending| ending == "tf") {
             terraform.add(&file, &text);
@@ -149,7 +149,7 @@ fn changes_in(top: &Path, rendered: &BTreeSet<PathBuf>, known: &BTreeSet<&Path>)
             terraform.note_values(name);
         }
         let effects = text.split("\n---").flat_map(|document| effects(&file, document, is_rendered));
-        changes.extend(effects.map(|effect| Change { file: path(&file), effect }));
+        changes.extend(effects.map(change));
     }
     changes.extend(components.into_iter().filter(|_| adds_components));
     changes.extend(terraform.effects().into_iter().map(|(file, effect)| Change { file: path(file), effect }));

@@ -186,11 +186,8 @@ impl Cluster<'_> {
         self.containers(workload).any(|it| {
             // Programs have some of them built in.
             let ports = it.ports.iter().filter_map(|port| port.name.known().map(String::as_str));
-            let image = it
-                .image()
-                .filter(|_| !is_in_front(it.container))
-                .and_then(|image| Image::parse(image).name.split('-').next());
-            image.into_iter().chain(ports).any(|name| GROUPS.contains(&name))
+            let image = it.image().filter(|_| !is_in_front(it.container)).map(|image| Image::parse(image).name);
+            image.into_iter().chain(ports).any(|name| GROUPS.contains(&name) || name.starts_with("keycloak-"))
                 || it.env.iter().any(|it| ["KC_CACHE", "KC_DB"].contains(&it.name.as_str()))
         })
     }

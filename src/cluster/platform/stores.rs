@@ -191,7 +191,7 @@ impl Cluster<'_> {
         })
     }
 
-    /// The server whose data are in the only pod of a workload, and end with it. Members that copy their data get them back
+    /// The server whose data are in one pod of a workload alone, and end with it. Members that copy their data get them back
     /// from one another.
     pub fn store_in_pod<'c>(&'c self, workload: WorkloadRef<'c>) -> Option<Store<'c>> {
         let store = self.store_of(workload)?;

@@ -31,7 +31,9 @@ impl Quotas {
             let namespaces = object.namespace().into_iter().chain(by_folder.get(purposes.folder(object.span)).copied());
             for namespace in namespaces.filter(|_| purposes.of_file(object.span) < Purpose::Aside) {
                 let allowed = all.entry(namespace.to_owned()).or_default();
-                for (name, hard) in quota.hard.iter().filter(|_| !quota.is_scoped) {
+                for (name, hard) in
+                    quota.hard.iter().filter(|_| !quota.is_scoped && purposes.of_file(object.span) == Purpose::Use)
+                {
                     allowed
                         .entry(name.clone())
                         .and_modify(|least| *least = hard.value.min(*least))

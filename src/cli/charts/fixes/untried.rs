@@ -53,7 +53,6 @@ impl Workshop<'_> {
     fn has_untried_rival(&self, edit: &Edit, diagnostic: &Diagnostic, rendered: &BTreeMap<usize, Before>) -> bool {
         const RIVALS: &[(&str, &str)] = &[
             ("preStop", "preStop"),
-            ("preStop", "GracePeriod"),
             ("preStop", "Recreate"),
             ("maxUnavailable", "minAvailable"),
             ("maxUnavailable", "maxSurge: 0"),
@@ -70,7 +69,9 @@ impl Workshop<'_> {
             rendered.keys().filter_map(|run| self.plan.runs.get(*run)?.given.files.last()).collect();
         let refused = self.runs.iter().filter(|run| !rendered.contains_key(run)).flat_map(files_of);
         let mut texts = refused.filter(|file| !tried.contains(file)).filter_map(|file| self.plan.texts.read(file).ok());
-        texts.any(|text| rivals.iter().any(|it| text.contains(it)))
+        texts.any(|text| {
+            rivals.iter().any(|it| text.contains(it)) || edit.text.contains("preStop") && has_short_grace(&text)
+        })
     }
 
     /// Helm merges values: who sets `minAvailable`, a hook or `maxSurge: 0` would get what the API server refuses. And for a
@@ -123,6 +124,14 @@ impl Workshop<'_> {
         let has_it = |folder: &&Path| file == folder.join("values.yaml") || file.starts_with(folder.join("templates"));
         file.ancestors().find(has_it).filter(|folder| self.plan.texts.read(&folder.join(CHART)).is_ok())
     }
+}
+
+/// Whether values have a grace period below the default.
+fn has_short_grace(values: &str) -> bool {
+    let entries = values.lines().filter_map(|line| line.split('#').next()?.split_once(':'));
+    entries
+        .filter(|(key, _)| key.contains("racePeriod"))
+        .any(|(_, value)| value.trim().parse().is_ok_and(|it: i64| it < DEFAULT_GRACE_PERIOD))
 }
 
 /// The keys of the values without which a template prints a hook of its own: those right above an `else` that has one.

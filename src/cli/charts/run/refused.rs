@@ -133,7 +133,8 @@ impl Run<'_> {
 fn stands_for_lines(line: &str) -> bool {
     let line = line.trim();
     let word = line.trim_matches(['<', '>', '_', '@', '%']);
-    is_token(word) || word.len() + 2 <= line.len() && !word.is_empty() && word.bytes().all(|it| it.is_ascii_uppercase())
+    word.len() + 2 <= line.len()
+        && (is_token(word) || !word.is_empty() && word.bytes().all(|it| it.is_ascii_uppercase()))
 }
 
 const DEPENDENCIES: &str = "its dependencies";

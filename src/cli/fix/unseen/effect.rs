@@ -2,7 +2,7 @@
 
 use std::cell::LazyCell;
 use std::collections::BTreeSet;
-use std::path::{Path, PathBuf};
+use std::path::Path;
 
 use crate::cli::beside::read;
 use crate::cli::called::is_of_tasks;
@@ -89,26 +89,22 @@ pub(super) fn unread_patch(file: &Path, text: &str) -> Option<Effect> {
 }
 
 /// What a component may do that a script adds to an overlay.
-pub(super) fn by_component(file: &Path, recipe: &str) -> impl Iterator<Item = Effect> {
-    let named = recipe
-        .split([' ', '\n', '[', ']', ',', '}', '"'])
-        .filter(|word| word.contains(".y") && !word.starts_with('/') && !word.contains(".."));
+pub(super) fn by_component(file: &Path, recipe: &str) -> Option<Effect> {
+    let is_own_file = |word: &&str| word.contains(".y") && !word.starts_with('/') && !word.contains("..");
+    let named = recipe.split([' ', '\n', '[', ']', ',', '}', '"']).filter(is_own_file);
     let all = named
         .filter_map(|path| read(&file.with_file_name(path)))
         .fold(recipe.to_owned(), |all, text| all + "\n" + &text);
-    let patch = (may_meet_a_fix(&all) && recipe.contains("patches"))
-        .then(|| Effect::Patch(words(&all).map(str::to_owned).collect()));
-    patch.into_iter().chain(all.contains("kind: PodDisruptionBudget").then_some(Effect::Budgets))
+    // A budget does not say of which kind its workload is.
+    let kinds = ["Deployment", "Rollout", "StatefulSet"].into_iter().filter(|_| all.contains("PodDisruptionBudget"));
+    may_meet_a_fix(&all).then(|| Effect::Patch(words(&all).chain(kinds).map(str::to_owned).collect()))
 }
 
-/// What a file such as `values.yaml.tpl` may do to the charts of some recipes, once a program has filled it in.
-pub(super) fn by_template(file: &Path, text: &str, recipes: &[&PathBuf]) -> Vec<Effect> {
+/// What a file such as `values.yaml.tpl` may do to the charts in some folders, once a program has filled it in.
+pub(super) fn by_template(file: &Path, text: &str, charts: &[&Path]) -> Vec<Effect> {
     let is_one = file.extension().is_some_and(|end| ["j2", "tftpl", "tmpl", "tpl"].iter().any(|it| end == *it));
-    let fit = recipes
-        .iter()
-        .take_while(|_| is_one)
-        .filter(|it| are_values_for(file, text, || read(&it.with_file_name("values.yaml"))));
-    fit.filter_map(|recipe| by_values(recipe.parent().map(name_of), text)).collect()
+    let fit = charts.iter().take_while(|_| is_one).filter(|chart| are_values_for(file, text, chart));
+    fit.filter_map(|chart| by_values(Some(name_of(chart)), text)).collect()
 }
 
 fn kustomization_beside(file: &Path) -> Option<String> {
