@@ -156,8 +156,10 @@ fn mount_at(folder: &str) -> String {
 /// The images with these folders do not run as root.
 fn group_for(folder: &str) -> &'static str {
     match folder {
-        "/var/lib/kafka/data" => ", with `fsGroup: 1000` in the pod's `securityContext`",
-        _ if folder.starts_with("/bitnami") => ", with `fsGroup: 1001` in the pod's `securityContext`",
+        "/var/lib/kafka/data" => ", with `fsGroup: 1000` in the pod's `securityContext`, except on OpenShift",
+        _ if folder.starts_with("/bitnami") => {
+            ", with `fsGroup: 1001` in the pod's `securityContext`, except on OpenShift"
+        }
         _ => "",
     }
 }

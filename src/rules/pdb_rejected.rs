@@ -16,7 +16,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
             )
             .label("not served any more")
             .help(if budget.selects() && cluster.workloads_of_budget(budget).next().is_none() && blocks {
-                "write `apiVersion: policy/v1`, and make sure that it may block every drain: it allows no eviction, also \
+                "write `apiVersion: policy/v1`, but only if it is meant to block every drain: it allows no eviction, also \
                  where an upgraded cluster has kept it"
             } else if budget.selects() && blocks {
                 "write `apiVersion: policy/v1`, and `maxUnavailable: 1` in place of its amount: as it is, it allows no eviction, also where an \

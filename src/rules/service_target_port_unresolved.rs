@@ -116,11 +116,16 @@ impl Lost<'_> {
         let is_open = candidates.len() == 1 && cluster.has_nameless_port(workload, protocol);
         let candidates = if is_open { &[] } else { candidates };
         let is_unfit = candidates.iter().all(|it| cluster.is_for_something_else(service, name, it));
-        let declares_none = cluster.containers(workload).all(|one| one.ports.is_empty());
+        // The ports of those beside it may be for the pod alone.
+        let portless = cluster.containers(workload).next().filter(|first| first.ports.is_empty());
+        let portless = portless.map(|first| match cluster.containers(workload).find(|it| !it.ports.is_empty()) {
+            Some(_) => format!("the container that is meant, such as `{}`,", first.name()),
+            None => "the container".to_owned(),
+        });
         let value = port.target.value_place().filter(|_| !is_unfit && !guards);
         self.leads_nowhere(&format!("no container of {} has a {protocol} port named `{name}`", workload.title()))
             .label(format!("no port `{name}`"))
-            .help(help(name, candidates, is_unfit, service.ports.len() == 1, declares_none))
+            .help(help(name, candidates, is_unfit, service.ports.len() == 1, portless))
             .repair(value.and_then(|value| repair(value, candidates)))
     }
 
@@ -156,16 +161,16 @@ fn repair(value: Span, candidates: &[&ContainerPort]) -> Option<Repair> {
     Some(Repair::risky(format!("write `targetPort: {only}`")).set(value, &[], only.as_str()))
 }
 
-fn help(name: &str, candidates: &[&ContainerPort], is_unfit: bool, is_only: bool, declares_none: bool) -> String {
+fn help(name: &str, candidates: &[&ContainerPort], is_unfit: bool, is_only: bool, portless: Option<String>) -> String {
     // The API server takes none without a port.
     let removal = if is_only { "remove the Service" } else { "remove this one from the Service" };
     match candidates {
-        [] if declares_none => {
-            format!(
-                "write the number that the container listens on, or declare it there under `ports` with `name: {name}`"
-            )
-        }
-        [] => format!("add `name: {name}` to the container's port, or write its number here"),
+        [] => match portless {
+            Some(it) => {
+                format!("write the number that {it} listens on, or declare it there under `ports` with `name: {name}`")
+            }
+            None => format!("add `name: {name}` to the container's port, or write its number here"),
+        },
         [only] => {
             let only = only.name.known().map_or("", String::as_str);
             if is_unfit {

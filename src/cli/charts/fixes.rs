@@ -72,7 +72,9 @@ impl Plan {
             let most = if thorough { MOST_OUTSIDE } else { FEW_OUTSIDE };
             let is_untried = outside.iter().filter(|file| !is_named(file)).count() > most;
             all.extend(outside);
-            let ways = |file: &PathBuf| [vec![file.clone()], stacked(file, &all, self.texts.may_meet_a_fix(file))];
+            let ways = |file: &PathBuf| {
+                [vec![file.clone()], stacked(file, &all, &planned.layout.folder, self.texts.may_meet_a_fix(file))]
+            };
             let mut sets: BTreeSet<Vec<PathBuf>> = all
                 .iter()
                 .filter(|file| !is_named(file))

@@ -48,11 +48,7 @@ pub(super) fn is_stage(word: &str) -> bool {
 pub(super) fn production(own: &[PathBuf], common_outside: impl FnOnce() -> Vec<PathBuf>) -> Option<Vec<PathBuf>> {
     let production = own.iter().find(|file| is_only(file, PRODUCTION))?;
     let may_be_layer = |file: &&PathBuf| words(file).iter().any(|it| it == "default" || COMMON.contains(&it.as_str()));
-    let is_of_no_other = |file: &PathBuf| {
-        let mut folders = file.parent().into_iter().flatten().skip(in_common(file, production));
-        folders.all(|folder| FOLDERS_OF_VALUES.iter().chain(COMMON).any(|it| folder == *it))
-    };
-    let outside = common_outside().into_iter().filter(is_of_no_other);
+    let outside = common_outside().into_iter().filter(|file| is_in_reach(file, production));
     let layers: BTreeSet<PathBuf> = own.iter().filter(may_be_layer).cloned().chain(outside).collect();
     // Clusters are called `shared` and `global`, too.
     (layers.len() <= 1 && layers.iter().all(|it| is_only(it, &["base", "common"])))
@@ -61,10 +57,12 @@ pub(super) fn production(own: &[PathBuf], common_outside: impl FnOnce() -> Vec<P
 
 /// A file behind those that it may be a layer on: the nearest common one, and `prod` for `prod-eu`. One that names no
 /// environment is taken for a layer on the production beside it, if it `matters`.
-pub(super) fn stacked(file: &Path, all: &[PathBuf], matters: bool) -> Vec<PathBuf> {
+pub(super) fn stacked(file: &Path, all: &[PathBuf], chart: &Path, matters: bool) -> Vec<PathBuf> {
     let own = words(file);
     let is_for_any = matters && !own.iter().any(|word| is_stage(word));
-    let mut others: Vec<&PathBuf> = all.iter().filter(|it| *it != file && !is_common(file)).collect();
+    let may_be_below =
+        |it: &&PathBuf| *it != file && (it.starts_with(chart) || file.starts_with(chart) || is_in_reach(it, file));
+    let mut others: Vec<&PathBuf> = all.iter().filter(|_| !is_common(file)).filter(may_be_below).collect();
     others.sort_by_key(|it| in_common(it, file));
     // Of each rank the nearest one stays.
     let ranked = others.into_iter().filter_map(|other| {
@@ -81,6 +79,16 @@ pub(super) fn stacked(file: &Path, all: &[PathBuf], matters: bool) -> Vec<PathBu
         Some((rank, other.clone()))
     });
     ranked.collect::<BTreeMap<_, _>>().into_values().chain([file.to_owned()]).collect()
+}
+
+/// Whether no folder on the way to a file from another one is that of some other application.
+fn is_in_reach(file: &Path, from: &Path) -> bool {
+    let mut folders = file.parent().into_iter().flatten().skip(in_common(file, from)).filter_map(|it| it.to_str());
+    folders.all(|it| {
+        FOLDERS_OF_VALUES.contains(&it)
+            || COMMON.contains(&it)
+            || it.split(['-', '_']).all(|word| words(from).contains(word))
+    })
 }
 
 fn is_only(file: &Path, names: &[&str]) -> bool {
@@ -107,7 +115,7 @@ mod tests {
     #[test]
     fn a_file_lies_on_those_with_wider_names() {
         let all = paths("base/values.yaml prod.yaml dev.yaml prod-eu.yaml ha.yaml");
-        let on = |file| stacked(Path::new(file), &all, true);
+        let on = |file| stacked(Path::new(file), &all, Path::new("web"), true);
         assert_eq!(on("prod-eu.yaml"), paths("base/values.yaml prod.yaml prod-eu.yaml"));
         assert_eq!(on("prod-eu-west.yaml"), paths("base/values.yaml prod.yaml prod-eu.yaml prod-eu-west.yaml"));
         assert_eq!(on("ha.yaml"), paths("base/values.yaml prod.yaml ha.yaml"));
