@@ -122,7 +122,7 @@ impl Lost<'_> {
             Some(_) => format!("the container that is meant, such as `{}`,", first.name()),
             None => "the container".to_owned(),
         });
-        let value = port.target.value_place().filter(|_| !is_unfit && !guards);
+        let value = port.target.value_place().filter(|_| !is_unfit && !guards && portless.is_none());
         self.leads_nowhere(&format!("no container of {} has a {protocol} port named `{name}`", workload.title()))
             .label(format!("no port `{name}`"))
             .help(help(name, candidates, is_unfit, service.ports.len() == 1, portless))

@@ -60,8 +60,9 @@ pub(super) fn production(own: &[PathBuf], common_outside: impl FnOnce() -> Vec<P
 pub(super) fn stacked(file: &Path, all: &[PathBuf], chart: &Path, matters: bool) -> Vec<PathBuf> {
     let own = words(file);
     let is_for_any = matters && !own.iter().any(|word| is_stage(word));
-    let may_be_below =
-        |it: &&PathBuf| *it != file && (it.starts_with(chart) || file.starts_with(chart) || is_in_reach(it, file));
+    let may_be_below = |it: &&PathBuf| {
+        *it != file && (!is_common(it) || it.starts_with(chart) || file.starts_with(chart) || is_in_reach(it, file))
+    };
     let mut others: Vec<&PathBuf> = all.iter().filter(|_| !is_common(file)).filter(may_be_below).collect();
     others.sort_by_key(|it| in_common(it, file));
     // Of each rank the nearest one stays.
@@ -85,9 +86,7 @@ pub(super) fn stacked(file: &Path, all: &[PathBuf], chart: &Path, matters: bool)
 fn is_in_reach(file: &Path, from: &Path) -> bool {
     let mut folders = file.parent().into_iter().flatten().skip(in_common(file, from)).filter_map(|it| it.to_str());
     folders.all(|it| {
-        FOLDERS_OF_VALUES.contains(&it)
-            || COMMON.contains(&it)
-            || it.split(['-', '_']).all(|word| words(from).contains(word))
+        FOLDERS_OF_VALUES.contains(&it) || COMMON.contains(&it) || from.parent().is_some_and(|own| own.ends_with(it))
     })
 }
 

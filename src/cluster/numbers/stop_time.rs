@@ -57,7 +57,9 @@ impl Cluster<'_> {
             let reader = Reader::new(program, &start, &files)?;
             let Written { text, place, elsewhere } = reader.read(&program.time)?;
             // What `envFrom` brings is often meant for the application next to it.
-            let is_other = || is_sidecar(container.container) || start.is_for_browsers();
+            let is_other = || {
+                is_sidecar(container.container) || start.is_for_browsers() && self.is_read_by_other(container, place)
+            };
             if elsewhere && container.env_from && files.is_empty() && is_other() {
                 return None;
             }
@@ -89,6 +91,12 @@ impl Cluster<'_> {
             let program = "the program";
             counts.then_some(StopTime { program, time, place, elsewhere: false, from_hook: false, serves_on: true })
         })
+    }
+
+    /// Whether a container with another image gets the variable at a place, too.
+    fn is_read_by_other(&self, container: ContainerRef<'_>, variable: Span) -> bool {
+        let mut others = self.all_containers().filter(|it| it.env_from && it.image() != container.image());
+        others.any(|other| self.written_variables(other).iter().any(|it| it.place == variable))
     }
 
     /// For how long a container's program serves on after the stop signal, as its files or Java's properties say.

@@ -187,7 +187,9 @@ impl Cluster<'_> {
             // Programs have some of them built in.
             let ports = it.ports.iter().filter_map(|port| port.name.known().map(String::as_str));
             let image = it.image().filter(|_| !is_in_front(it.container)).map(|image| Image::parse(image).name);
-            image.into_iter().chain(ports).any(|name| GROUPS.contains(&name) || name.starts_with("keycloak-"))
+            image.into_iter().chain(ports).any(|name| GROUPS.contains(&name))
+                || image.is_some_and(|name| name.starts_with("keycloak-"))
+                    && it.words().any(|word| word == Some("start"))
                 || it.env.iter().any(|it| ["KC_CACHE", "KC_DB"].contains(&it.name.as_str()))
         })
     }

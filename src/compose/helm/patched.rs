@@ -18,6 +18,14 @@ pub struct Patch {
     target: Option<(String, String)>,
 }
 
+impl Patch {
+    /// The name of the objects, of whatever kind, to whose `spec` it may add a field.
+    pub(crate) fn adds_to_all_called(self) -> Option<String> {
+        let adds = self.path.is_some() || self.text.contains("add") && self.text.contains("/spec/");
+        self.target.filter(|(kind, _)| kind.is_empty() && adds).map(|(_, name)| name)
+    }
+}
+
 /// The patches that a file has or names.
 pub fn patches_in(text: &str, read: Read<'_>) -> Vec<Patch> {
     const LISTS: &[&[&str]] = &[&["patches"], &["patchesStrategicMerge"], &["patchesJson6902"], &["spec", "patches"]];

@@ -3,10 +3,12 @@
 use std::cell::OnceCell;
 use std::ops::Range;
 
-use foldhash::HashMap;
+use foldhash::{HashMap, HashSet};
 
 use super::shared::Shared;
 use super::{ASK_FOR_BUDGET, Instance};
+use crate::cluster::is_kustomization;
+use crate::compose::helm::{Patch, patches_in};
 use crate::compose::places::Piece;
 use crate::compose::{Remark, Rendering};
 use crate::document::Document;
@@ -29,11 +31,13 @@ pub(super) struct Carrier<'w> {
     pub(super) by_name: OnceCell<HashMap<&'w str, Vec<&'w File>>>,
     /// In how many objects of a kind there is something that begins at a place of the files; likewise.
     pub(super) by_line: OnceCell<HashMap<(&'w str, SourceId, u32), usize>>,
+    /// The names of objects that its patches add to, whatever their kind; likewise.
+    patched_names: OnceCell<HashSet<String>>,
 }
 
 impl<'w> Carrier<'w> {
     pub(super) fn new(project: &'w Project<'w>, world: &'w World) -> Self {
-        Self { project, world, by_name: OnceCell::new(), by_line: OnceCell::new() }
+        Self { project, world, by_name: OnceCell::new(), by_line: OnceCell::new(), patched_names: OnceCell::new() }
     }
 
     /// The same finding in terms of the files. `container` is the one that it is about.
@@ -188,6 +192,7 @@ impl<'w> Carrier<'w> {
                     let at = self.field(at).or_else(|| self.target(at))?;
                     Change::Splice { at, items: items.clone(), values: values.clone() }
                 }
+                Change::Append { after, .. } if self.would_patch_namesake(*after) => return None,
                 Change::Append { after, object } => {
                     Change::Append { after: self.piece(*after)?.place, object: self.as_written(object, *after) }
                 }
@@ -206,6 +211,18 @@ impl<'w> Carrier<'w> {
             Change::Uncomment { .. } => true,
         };
         (!changes.iter().any(changes_template)).then(|| Repair { title: repair.title.clone(), applicability, changes })
+    }
+
+    /// Whether a patch for the object at a place would give its fields to a new one of that name, too. No rule would see that.
+    fn would_patch_namesake(&self, object: Span) -> bool {
+        let names = self.patched_names.get_or_init(|| {
+            let files = self.world.rendering.inputs.iter().filter_map(|id| self.project.file(*id));
+            let recipes = files.filter(|it| is_kustomization(it.source.location())).filter_map(File::whole_text);
+            let patches =
+                recipes.filter(|it| it.contains("target")).flat_map(|it| patches_in(it, &|_| Some(String::new())));
+            patches.filter_map(Patch::adds_to_all_called).collect()
+        });
+        self.project.object_at(self.world.origin(object)).is_some_and(|it| names.contains(it.name()))
     }
 
     /// A new object that is called after the one at a place, by the name and the namespace that this has in its file: the build

@@ -6,8 +6,8 @@ use crate::cluster::platform::image::Image;
 use crate::cluster::{Cluster, ContainerRef, WorkloadRef};
 use crate::model::{EnvSource, EnvVar, Mount, Storage, Volume};
 
-/// The files by which a node knows its time zone.
-const CLOCK: &[&str] = &["/etc/localtime", "/etc/timezone"];
+/// Words in the paths of `/etc` that are no settings of a server.
+const OF_SYSTEM: &[&str] = &["cert", "group", "hosts", "passwd", "pki", "ssl", "time", "tls"];
 
 /// By how many letters a folder is called after a system: `postgres`, `mongo`.
 const LETTERS_OF_A_NAME: usize = 4;
@@ -23,7 +23,7 @@ impl Cluster<'_> {
     fn is_idle(&self, workload: WorkloadRef<'_>, volume: &Volume) -> bool {
         let (Some(template), Some(name)) = (self.template_of(workload), volume.name.known()) else { return false };
         let mut containers = template.spec.containers.iter().chain(&template.spec.init_containers);
-        matches!(&volume.storage, Storage::HostPath(path) if CLOCK.contains(&path.as_str()))
+        matches!(&volume.storage, Storage::HostPath(path) if ["/etc/localtime", "/etc/timezone"].contains(&path.as_str()))
             || containers.all(|it| {
                 it.volumes.iter().all(|used| used.value != *name)
                     && it.mounts.iter().all(|mount| mount.volume.is_some())
@@ -233,9 +233,15 @@ fn asks_for_several(container: ContainerRef<'_>, name: &str) -> bool {
 pub(super) fn has_settings(container: ContainerRef<'_>) -> bool {
     !container.config_env.is_empty()
         || container.command.is_some()
-        || container.working_dir.is_some()
+        || container
+            .working_dir
+            .as_ref()
+            .is_some_and(|folder| container.mounts.iter().any(|it| is_within(folder, &it.path)))
         || container.mounts_files()
-        || container.mounts.iter().any(|it| it.path.starts_with("/etc/") && !CLOCK.contains(&it.path.as_str()))
+        || container
+            .mounts
+            .iter()
+            .any(|it| it.path.starts_with("/etc/") && !OF_SYSTEM.iter().any(|word| it.path.contains(word)))
         || container
             .words()
             .flatten()
