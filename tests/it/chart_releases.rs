@@ -2,7 +2,8 @@
 
 use tempfile::TempDir;
 
-use crate::charts::{BUDGET_OF_WEB, begin_chart, diff, release, severities, web_with};
+use crate::chart_help::advises;
+use crate::charts::{BUDGET_OF_WEB, begin_chart, diff, release, report, severities, web_with};
 
 /// A chart in `charts/web` with a number of pods, and a budget that keeps one.
 fn chart(pods: u32, has_budget: bool) -> Option<(TempDir, impl Fn(&str, &str))> {
@@ -274,5 +275,19 @@ fn no_hook_is_written_beside_a_component_that_a_script_adds() {
 fn help_for_a_single_value_names_its_key() {
     let Some((project, write)) = chart(2, false) else { return };
     write("order.yaml", &application("parameters: [{name: replicas, value: '1'}]"));
-    crate::chart_help::advises(&project, "single-replica", "give `replicas` the `value: '2'`");
+    advises(&project, "single-replica", "give `replicas` the `value: '2'`");
+}
+
+#[test]
+fn a_release_in_another_namespace_has_its_own_numbers() {
+    let Some((project, write)) = chart(2, false) else { return };
+    let web = web_with("").replace("replicas: 3", "replicas: {{ .Values.replicas }}");
+    write(
+        "charts/web/templates/web.yaml",
+        &web.replace("{name: web}", "{name: web, namespace: n{{ .Values.replicas }} }"),
+    );
+    write("charts/web/values-prod.yaml", "replicas: 5\n");
+    let report = report(project.path(), &["--isolated", "--select", "missing-pdb"]);
+    let message = report["diagnostics"][0]["message"].as_str().unwrap();
+    assert!(message.contains("both pods") && message.contains("all 5 pods"), "{message}");
 }

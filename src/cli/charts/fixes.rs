@@ -70,21 +70,19 @@ impl Plan {
             let mut outside = outside.of(&planned.layout, &self.texts);
             outside.retain(|file| !all.contains(file));
             let most = if thorough { MOST_OUTSIDE } else { FEW_OUTSIDE };
-            let is_untried = outside.iter().filter(|file| !is_named(file)).count() > most;
+            if let Some(file) = outside.iter().filter(|file| !is_named(file)).nth(most) {
+                plan.runs.push(Planned { given: Given { is_untried: true, ..Given::file(file) }, ..planned.clone() });
+                continue;
+            }
             all.extend(outside);
             let ways = |file: &PathBuf| {
                 [vec![file.clone()], stacked(file, &all, &planned.layout.folder, self.texts.may_meet_a_fix(file))]
             };
-            let mut sets: BTreeSet<Vec<PathBuf>> = all
-                .iter()
-                .filter(|file| !is_named(file))
-                .take(if is_untried { most } else { all.len() })
-                .flat_map(ways)
-                .collect();
+            let mut sets: BTreeSet<Vec<PathBuf>> = all.iter().filter(|file| !is_named(file)).flat_map(ways).collect();
             sets.retain(|files| {
                 !self.runs.iter().any(|run| run.layout.folder == planned.layout.folder && run.given.files == *files)
             });
-            let given = |files| Given { files, is_untried, is_installed: true, ..Given::default() };
+            let given = |files| Given { files, is_installed: true, ..Given::default() };
             plan.runs.extend(sets.into_iter().map(|files| Planned { given: given(files), ..planned.clone() }));
         }
         plan

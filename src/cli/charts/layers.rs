@@ -65,7 +65,7 @@ pub(super) fn stacked(file: &Path, all: &[PathBuf], chart: &Path, matters: bool)
     };
     let mut others: Vec<&PathBuf> = all.iter().filter(|_| !is_common(file)).filter(may_be_below).collect();
     others.sort_by_key(|it| in_common(it, file));
-    // Of each rank the nearest one stays.
+    // Fewer words lie further down. Of files with the same ones the nearest stays.
     let ranked = others.into_iter().filter_map(|other| {
         let theirs = words(other);
         let rank = if is_common(other) {

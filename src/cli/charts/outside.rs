@@ -99,6 +99,7 @@ fn words(name: &str) -> String {
 
 /// Whether such words are those of a chart, behind none but what any values may have: `prod-api`, not `billing-api`.
 fn is_called(step: &str, chart: &str) -> bool {
+    // Regions have two letters.
     let is_usual = |word: &str| word == "values" || word.len() <= 2 || is_stage(word);
     step.split_once(chart).is_some_and(|(before, _)| before.split(' ').all(is_usual))
 }
