@@ -212,10 +212,9 @@ impl Hook {
         self.delay.upper.is_some_and(|upper| upper < Duration::from_secs(1))
     }
 
-    /// Whether the server is told to stop before a time is over for certain, and can still end what it has begun.
+    /// Whether the server may be told to stop before a time is over, and can still end what it has begun.
     pub fn stops_within(&self, time: Duration) -> bool {
-        let stops = self.stops.as_ref().is_some_and(|stop| stop.certain && stop.signal != Some("KILL"));
-        stops && self.delay.upper.is_some_and(|upper| upper < time)
+        self.stops.as_ref().is_some_and(|stop| stop.signal != Some("KILL")) && self.delay.lower < time
     }
 
     /// The same hook where it fails at once.

@@ -1,7 +1,7 @@
 use std::time::Duration;
 
 use crate::cluster::{Cluster, ContainerRef, LEAST_STOP_SECONDS, WorkloadRef, whole_seconds};
-use crate::finding::Finding;
+use crate::finding::{Finding, Severity};
 use crate::words::seconds;
 
 pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
@@ -47,6 +47,13 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         };
         if let (Some(_), Some(hook)) = (grace.span, hook.filter(|_| !delay.is_zero())) {
             finding = finding.because(hook, format!("takes {} of it", seconds(delay)));
+        }
+        // Then they are finished during the delay.
+        if delay >= least
+            && cluster.hook_begins_drain(container)
+            && cluster.hook_of(container).is_some_and(|it| it.stops.is_none())
+        {
+            finding = finding.severity(Severity::Info);
         }
         finding.timeline = cluster.timeline(container);
         out.push(finding);

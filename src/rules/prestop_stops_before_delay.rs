@@ -30,9 +30,6 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
             AfterStop::Delays(delay) => format!(" and only then waits {}", seconds(delay)),
             AfterStop::Ends | AfterStop::WaitsForExit | AfterStop::Unknown => String::new(),
         };
-        let is_movable = delays_late && cluster.leaves_time_to_stop(container, hook.duration.lower);
-        let advice =
-            if is_movable { "move the delay in front of it".to_owned() } else { cluster.delay_advice(container) };
         let mut finding = Finding::at(
             container.hook_place().unwrap_or_else(|| container.title()),
             format!(
@@ -42,7 +39,8 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
             ),
         )
         .label("stops the server first")
-        .help(advice)
+        // The wait behind the stop stays: without it SIGTERM would cut the graceful stop short.
+        .help(cluster.delay_advice(container))
         .about(container.subject());
         if cluster.serves_as_member(container) && !delays_late {
             // Its clients look for another member, and it has to leave its group in order.

@@ -56,15 +56,35 @@ impl Cluster<'_> {
         commands(script).filter(is_chore).count()
     }
 
-    /// Whether a container's preStop hook begins by telling its program to finish, as the words of its first command say.
+    /// Whether a container's preStop hook tells its program to finish, or its clients to stay away, before its longest sleep.
     pub fn hook_begins_drain(&self, container: ContainerRef<'_>) -> bool {
-        const OF_DRAINS: &[&str] =
-            &["TSTP", "cancel_consumer", "drain", "graceful", "quiet", "shutdown", "stop", "terminate"];
-        let script = self.hook_words(container).join(" ");
-        let first = commands(&script).next().unwrap_or_default();
-        !first.iter().any(|word| ["echo", "logger", "printf", "rm", "touch"].contains(word))
-            && first.iter().any(|word| OF_DRAINS.iter().any(|known| word.replace("prestop", "").contains(known)))
-            && script.contains("sleep")
+        const OF_DRAINS: &[&str] = &[
+            "cancel_consumer",
+            "deregister",
+            "drain",
+            "graceful",
+            "healthcheck/fail",
+            "offline",
+            "out_of_service",
+            "quiet",
+            "shutdown",
+            "shutting_down",
+            "status=down",
+            "stop",
+            "terminate",
+            "tstp",
+        ];
+        let script =
+            self.hook_words(container).join(" ").to_ascii_lowercase().replace("pre-stop", "").replace("prestop", "");
+        let sleep = |words: &[&str]| {
+            let time = words.iter().skip_while(|word| !word.ends_with("sleep")).nth(1)?;
+            Some(time.trim_end_matches('s').parse().unwrap_or(u32::MAX))
+        };
+        let Some(longest) = commands(&script).filter_map(|words| sleep(&words)).max() else { return false };
+        commands(&script).take_while(|words| sleep(words) != Some(longest)).any(|words| {
+            !words.iter().any(|word| ["#", "echo", "logger", "printf", "rm", "touch"].contains(word))
+                && words.iter().any(|word| OF_DRAINS.iter().any(|known| word.contains(known)))
+        })
     }
 
     /// The part of a container's preStop command that makes its readiness probe fail before the delay is over: it

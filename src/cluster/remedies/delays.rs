@@ -98,12 +98,6 @@ impl Cluster<'_> {
         }
     }
 
-    /// Whether the grace period has room for a container to stop behind a delay, as far as it is known.
-    pub fn leaves_time_to_stop(&self, container: ContainerRef<'_>, delay: Duration) -> bool {
-        let enough = self.grace_after(container, delay.as_secs().try_into().unwrap_or(i64::MAX));
-        delay < Duration::MAX && self.grace_of(container.workload).is_none_or(|grace| grace.seconds >= enough)
-    }
-
     /// Whether a container's delay goes on, after new clients have stayed away, for as long as most programs get to stop.
     pub fn has_gone_quiet(&self, container: ContainerRef<'_>) -> bool {
         let quiet = self.due_delay(container).saturating_add(DEFAULT_GRACE_PERIOD);
