@@ -214,10 +214,12 @@ fn guess_production(all: &mut Vec<Rendered>, layouts: &[Arc<Layout>], ids: &Hash
     let counts = |file: &PathBuf| ids.contains_key(file) && !texts.read(file).is_ok_and(|text| helm::is_example(&text));
     let common =
         LazyCell::new(|| Outside::among(&ids.keys().filter(|it| it.ends_with(CHART) || layers::is_common(it)), texts));
-    for layout in layouts.iter().filter(|layout| layout.is_asked) {
+    let ordered: HashSet<PathBuf> =
+        all.iter().filter(|(_, given)| given.order.is_some()).map(|(layout, _)| layout.folder.clone()).collect();
+    for layout in layouts.iter().filter(|layout| layout.is_asked && !ordered.contains(&layout.folder)) {
         let files = layers::production(&layout.environments(), || common.of(layout, texts));
         let Some(files) = files.filter(|files| files.iter().all(counts)) else { continue };
-        let is_told = |given: &Given| given.order.is_some() || files.last().is_some_and(|it| given.files.contains(it));
+        let is_told = |given: &Given| files.last().is_some_and(|it| given.files.contains(it));
         if !all.iter().any(|(other, given)| other.folder == layout.folder && is_told(given)) {
             all.push((Arc::clone(layout), Given { files, is_guess: true, ..Given::default() }));
         }

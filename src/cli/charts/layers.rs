@@ -58,12 +58,15 @@ pub(super) fn production(own: &[PathBuf], common_outside: impl FnOnce() -> Vec<P
 /// A file behind those that it may be a layer on: the nearest common one, and `prod` for `prod-eu`. One that names no
 /// environment is taken for a layer on the production beside it, if it `matters`.
 pub(super) fn stacked(file: &Path, all: &[PathBuf], chart: &Path, matters: bool) -> Vec<PathBuf> {
+    if is_common(file) {
+        return vec![file.to_owned()];
+    }
     let own = words(file);
     let is_for_any = matters && !own.iter().any(|word| is_stage(word));
     let may_be_below = |it: &&PathBuf| {
         *it != file && (!is_common(it) || it.starts_with(chart) || file.starts_with(chart) || is_in_reach(it, file))
     };
-    let mut others: Vec<&PathBuf> = all.iter().filter(|_| !is_common(file)).filter(may_be_below).collect();
+    let mut others: Vec<&PathBuf> = all.iter().filter(may_be_below).collect();
     others.sort_by_key(|it| in_common(it, file));
     // Fewer words lie further down. Of files with the same ones the nearest stays.
     let ranked = others.into_iter().filter_map(|other| {

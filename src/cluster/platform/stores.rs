@@ -4,7 +4,7 @@ mod folders;
 mod systems;
 
 use self::folders::{has_settings, made_of_others, named_folders};
-use self::systems::{System, system_by_image, system_of};
+use self::systems::{System, is_set, system_by_image, system_of};
 use super::image::{Image, is_sidecar};
 use crate::cluster::{Cluster, ContainerRef, WorkloadRef};
 use crate::model::{Action, Field, Storage, Volume};
@@ -99,10 +99,7 @@ impl Store<'_> {
 
     /// Whether it gets all of its data from another server when it starts.
     fn is_copy(&self) -> bool {
-        let told = system_of(self.container).and_then(|it| it.copy.as_deref()?.split_once('='));
-        told.is_some_and(|(name, value)| {
-            self.container.env.iter().any(|it| it.name == name && it.value.as_deref() == Some(value))
-        })
+        system_of(self.container).and_then(|it| it.copy.as_deref()).is_some_and(|told| is_set(self.container, told))
     }
 
     /// Whether its data are on a disk that the pod names itself, and that one node has at a time.

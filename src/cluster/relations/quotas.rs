@@ -29,11 +29,11 @@ impl Quotas {
         for object in objects {
             let Body::Quota(quota) = &object.body else { continue };
             let namespaces = object.namespace().into_iter().chain(by_folder.get(purposes.folder(object.span)).copied());
-            for namespace in namespaces.filter(|_| purposes.of_file(object.span) < Purpose::Aside) {
+            let purpose = purposes.of_file(object.span);
+            let limits = if purpose == Purpose::Use && !quota.is_scoped { quota.hard.as_slice() } else { &[] };
+            for namespace in namespaces.filter(|_| purpose < Purpose::Aside) {
                 let allowed = all.entry(namespace.to_owned()).or_default();
-                for (name, hard) in
-                    quota.hard.iter().filter(|_| !quota.is_scoped && purposes.of_file(object.span) == Purpose::Use)
-                {
+                for (name, hard) in limits {
                     allowed
                         .entry(name.clone())
                         .and_modify(|least| *least = hard.value.min(*least))

@@ -122,9 +122,9 @@ impl System {
     pub(super) fn is_idle_by(&self, settings: &str) -> bool {
         let value =
             |key: &str| settings.lines().find_map(|line| Some(line.strip_prefix(key)?.strip_prefix(':')?.trim()));
-        let is_set = |setting: &str| setting.split_once('=').is_some_and(|(key, due)| value(key) == Some(due));
+        let is_written = |setting: &str| setting.split_once('=').is_some_and(|(key, due)| value(key) == Some(due));
         self.roles.as_deref().and_then(value).is_some_and(|roles| roles.ends_with(']') && are_idle(roles))
-            || self.without.iter().any(|all| all.split(' ').all(is_set))
+            || self.without.iter().any(|all| all.split(' ').all(is_written))
     }
 
     /// Whether a server is told to write nothing down.
@@ -202,6 +202,12 @@ impl System {
     }
 }
 
+/// Whether a container has a variable as the list of systems writes it: `NAME=value`.
+pub(super) fn is_set(container: ContainerRef<'_>, variable: &str) -> bool {
+    let Some((name, value)) = variable.split_once('=') else { return false };
+    container.env.iter().any(|it| it.name == name && it.value.as_deref() == Some(value))
+}
+
 fn are_idle(roles: &str) -> bool {
     const IDLE: &[&str] = &["", "ingest", "ml", "remote_cluster_client", "transform"];
     !roles.is_empty() && roles.split(['[', ']', ',', ' ', '"']).all(|role| IDLE.contains(&role))
@@ -269,10 +275,7 @@ pub(super) fn system_of(container: ContainerRef<'_>) -> Option<&'static System> 
     let is_other = is_among(&|word| {
         system.without.iter().any(|known| known == word || Some(known.as_str()) == word.split('=').next())
     });
-    let is_set = |(name, value): (&str, &str)| {
-        container.env.iter().any(|it| it.name == name && it.value.as_deref() == Some(value))
-    };
-    let are_set = |known: &String| known.split(' ').all(|variable| variable.split_once('=').is_some_and(is_set));
+    let are_set = |known: &String| known.split(' ').all(|variable| is_set(container, variable));
     let is_other = is_other || system.without.iter().any(are_set) || system.only_passes_on(container);
     // An operator may be called after what it looks after.
     let knows_elections = is_among(&|word| election_by_flag(word).is_some());
