@@ -36,7 +36,7 @@ mod writer;
 
 pub use self::amended::{FOLDERS_OF_VALUES, is_example, is_for_environment};
 pub use self::patched::{Patch, patched_releases, patches_in};
-pub use absent::{leans_on, only_has_secrets};
+pub use absent::{leans_on, only_has_extras, only_has_secrets};
 pub use alike::alike;
 pub use appsets::Repository;
 pub use compare::{Difference, Identity, differences};

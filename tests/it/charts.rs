@@ -401,7 +401,7 @@ fn own_objects_are_judged_without_charts_that_are_not_downloaded() {
 #[test]
 fn a_secret_that_wants_a_value_hides_no_other_object() {
     let Some((project, write)) = begin_chart("") else { return };
-    write("templates/web.yaml", WEB);
+    write("templates/web.yaml", &WEB.replace("web:1", "web:{{ .Chart.Version }}"));
     write(
         "templates/key.yaml",
         "apiVersion: v1\nkind: Secret\nstringData:\n  key: {{ required \"set key\" .Values.key }}\n",
@@ -409,6 +409,18 @@ fn a_secret_that_wants_a_value_hides_no_other_object() {
     let report = report(project.path(), &["--isolated", "--select", "missing-prestop-delay"]);
     assert_eq!(found(&report), "templates/web.yaml:9 missing-prestop-delay\n");
     assert!(report["summary"]["incomplete"].to_string().contains("set key"));
+}
+
+#[test]
+fn a_monitor_without_its_switch_hides_no_other_object() {
+    let Some((project, write)) = begin_chart("") else { return };
+    write("templates/web.yaml", &WEB.replace("web:1", "web:{{ .Chart.Version }}"));
+    for (kind, expected) in [("ServiceMonitor", "templates/web.yaml:9 missing-prestop-delay\n"), ("ConfigMap", "")] {
+        write("templates/more.yaml", &"{{ if .Values.more.enabled }}\nkind: KIND\n{{ end }}\n".replace("KIND", kind));
+        let report = report(project.path(), &["--isolated", "--select", "missing-prestop-delay"]);
+        assert_eq!(found(&report), expected);
+        assert!(report["summary"]["incomplete"].to_string().contains("more.enabled"));
+    }
 }
 
 #[test]

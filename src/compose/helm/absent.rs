@@ -1,4 +1,4 @@
-//! Whether a chart's own objects can be judged without charts that it depends on, and without its Secrets.
+//! Whether a chart's own objects can be judged without charts that it depends on, and without some of its templates.
 
 use super::amended::tells;
 
@@ -19,9 +19,28 @@ pub fn leans_on(text: &str, name: &str) -> bool {
 
 /// Whether a template prints nothing but Secrets, which no rule asks for, and whose values few keep in a repository.
 pub fn only_has_secrets(template: &str) -> bool {
+    only_has(template, |kind| kind.ends_with("Secret"))
+}
+
+/// Whether it prints nothing but objects that have no part in how pods start and stop.
+pub fn only_has_extras(template: &str) -> bool {
+    const ENDS: &[&str] = &[
+        "Certificate",
+        "Issuer",
+        "Monitor",
+        "NetworkPolicy",
+        "PrometheusRule",
+        "Role",
+        "RoleBinding",
+        "ServiceAccount",
+    ];
+    only_has(template, |kind| ENDS.iter().any(|end| kind.ends_with(end)))
+}
+
+fn only_has(template: &str, is_it: impl Fn(&str) -> bool) -> bool {
     let mut kinds = template.lines().filter_map(|line| line.strip_prefix("kind:")).peekable();
     let is_for_others = template.contains("define \"") || template.contains(" set ");
-    kinds.peek().is_some() && kinds.all(|kind| kind.trim_end().ends_with("Secret")) && !is_for_others
+    kinds.peek().is_some() && kinds.all(|kind| is_it(kind.trim_end())) && !is_for_others
 }
 
 #[cfg(test)]

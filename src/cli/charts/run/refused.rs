@@ -36,11 +36,14 @@ impl Run<'_> {
         }
         let absent: BTreeSet<&str> = absent_in(said).iter().flat_map(|all| all.split(',')).map(str::trim).collect();
         let templates = self.layout.templates.iter().cloned().zip(self.templates(self.layout));
-        let (secrets, others): (Vec<_>, Vec<_>) = templates.partition(|(_, text)| helm::only_has_secrets(text));
+        let blamed = placed(said).and_then(|(path, ..)| self.layout.file_of(path));
+        let (spare, others): (Vec<_>, Vec<_>) = templates.partition(|(file, text)| {
+            helm::only_has_secrets(text) || blamed.as_ref() == Some(file) && helm::only_has_extras(text)
+        });
         let (files, others): (Vec<_>, Vec<String>) = others.into_iter().unzip();
         let filled = files.into_iter().zip(&others);
         let filled = filled.filter_map(|(file, text)| Some((file, helm::with_placeholders(text, &others)?)));
-        let changed: Vec<_> = secrets.into_iter().map(|(file, _)| (file, String::new())).chain(filled).collect();
+        let changed: Vec<_> = spare.into_iter().map(|(file, _)| (file, String::new())).chain(filled).collect();
         let layout = self.layout.without(&absent, &others).filter(|_| !absent.is_empty() || !changed.is_empty());
         let Some(layout) = layout else { return Some((nothing, lasts)) };
         let texts = self.texts.with(changed);
