@@ -51,6 +51,16 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
                     _ => "write `sh` and `-c` in place of `CMD-SHELL`",
                 },
             ),
+            Unstartable::JoinedOption => (
+                format!("gives `{program}` its script as a part of `-c`"),
+                "the shell refuses this option",
+                "write `-c` and the script as two items",
+            ),
+            Unstartable::SplitScript => (
+                format!("runs `{program}` without its arguments"),
+                "`-c` takes one item as its script",
+                "write all that is behind `-c` as one item",
+            ),
             Unstartable::NotInImage => {
                 (format!("runs `{program}`, which its image does not have"), "cannot be started", BY_KUBELET)
             }
@@ -59,7 +69,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         let message = format!("container `{name}` is never Ready, and no update ends: its {of} probe {cause}");
         let finding = Finding::at(place, message).label(label).help(help).about(container.subject());
         out.push(match container.image.place().filter(|_| why == Unstartable::NotInImage) {
-            Some(image) => finding.because(image, "an image without a shell and coreutils"),
+            Some(image) => finding.because(image, format!("an image without `{program}`")),
             None => finding,
         });
     }

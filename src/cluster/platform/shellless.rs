@@ -52,6 +52,9 @@ const PROGRAMS: &[&str] = &[
 /// Where images have these programs; elsewhere somebody put one, say through a volume.
 const FOLDERS: &[&str] = &["", "/bin/", "/usr/bin/", "/sbin/", "/usr/sbin/", "/usr/local/bin/", "/busybox/"];
 
+/// Programs of probes that fail without arguments.
+const NEED_ARGUMENTS: &[&str] = &["curl", "grep", "nc", "pgrep", "pidof", "stat", "test", "wget"];
+
 /// Why a program cannot be started.
 #[derive(Copy, Clone, Debug, PartialEq, Eq)]
 pub enum Unstartable {
@@ -63,6 +66,10 @@ pub enum Unstartable {
     Builtin,
     /// It is the word by which a health check of Docker Compose begins.
     OfCompose,
+    /// It is a shell that gets `-c` and its script as one word, and refuses that as options.
+    JoinedOption,
+    /// It is all of a shell's script, and fails without the arguments that stand behind that.
+    SplitScript,
 }
 
 impl Cluster<'_> {
@@ -93,11 +100,27 @@ impl Cluster<'_> {
             let is_path = program.starts_with('/') && command.len() > 1 && !program.contains(" -");
             return (!is_path).then_some((program, Unstartable::SeveralWords));
         }
-        let name = usual_program(program).filter(|_| !runs_one_itself(container.container))?;
         let has_path = container.env.iter().any(|variable| variable.name == "PATH");
-        let image =
-            container.image().map(Image::parse).filter(|_| !has_path && !mounts_programs(container.container))?;
-        lacks(&image, name).then_some((program, Unstartable::NotInImage))
+        let is_as_published =
+            !has_path && !mounts_programs(container.container) && !runs_one_itself(container.container);
+        let image = container.image().map(Image::parse).filter(|_| is_as_published);
+        let is_missing =
+            |path: &&str| image.as_ref().zip(usual_program(path)).is_some_and(|(image, it)| lacks(image, it));
+        if is_missing(&program) {
+            return Some((program, Unstartable::NotInImage));
+        }
+        let words: Vec<&str> = command.iter().map(|word| word.known().map(String::as_str)).collect::<Option<_>>()?;
+        usual_program(program).filter(|name| name.ends_with("sh"))?;
+        match words.get(1..)? {
+            ["-c" | "-ec", script, ..] if only_command(script).is_some_and(|it| is_missing(&it)) => {
+                Some((only_command(script)?, Unstartable::NotInImage))
+            }
+            ["-c" | "-ec", script, _, ..] if NEED_ARGUMENTS.contains(script) => {
+                Some((script, Unstartable::SplitScript))
+            }
+            [option, ..] if option.starts_with("-c ") => Some((program, Unstartable::JoinedOption)),
+            _ => None,
+        }
     }
 
     /// Whether a container's image is known to have no `sh`.
@@ -153,6 +176,12 @@ impl Cluster<'_> {
             None => hook,
         }
     }
+}
+
+/// The program of a script that fails where that is missing, and that is no word of a shell.
+fn only_command(script: &str) -> Option<&str> {
+    let command = script.trim().trim_end_matches("|| exit 1").trim_end().trim_end_matches("2>&1");
+    command.split_whitespace().next().filter(|it| *it != "kill" && !command.contains([';', '|', '&', '\n']))
 }
 
 /// Whether a probe or a postStart hook runs one of the programs. Nobody overlooks it when these fail, so the image has it.
