@@ -19,7 +19,8 @@
 # Flags count more than `json`, `options`, variables and files, in this order.
 #
 # Not here: Envoy ends at once on SIGTERM, whatever `--drain-time-s` says. `SIDEKIQ_TIMEOUT` and `timeout` of appsettings.json are read by
-# nobody unless the application does. Meshes and their sidecars are told by annotations: see mesh.rs.
+# nobody unless the application does. Meshes and their sidecars are told by annotations: see mesh.rs. Traefik has times for each
+# entry point: see traefik.rs.
 - name: Gunicorn
   runs: [gunicorn]
   shows: [GUNICORN_CMD_ARGS]

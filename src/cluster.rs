@@ -10,6 +10,7 @@ mod owner;
 mod platform;
 mod relations;
 mod remedies;
+mod signs;
 
 use std::collections::BTreeSet;
 use std::ops::Deref;
@@ -84,6 +85,7 @@ pub(crate) use remedies::evictions::{FOR_MINIMUM, NO_MINIMUM};
 pub use remedies::selector::{select_new, select_own};
 pub(crate) use remedies::updates::after_saving;
 pub use remedies::{allow, set_here, unquoted};
+pub(crate) use signs::Sign;
 
 use crate::finding::Subject;
 use crate::hook::Hook;

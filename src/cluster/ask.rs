@@ -118,7 +118,10 @@ impl Cluster<'_> {
         let says = |key, value| workload.object.metadata.annotations.value(key) == Some(value);
         let is_once = says("kustomize.toolkit.fluxcd.io/ssa", "IfNotPresent")
             || says("client.lifecycle.config.k8s.io/mutation", "ignore");
-        let is_left = self.left_scales.contains(&workload.id) || is_once || workload.takes_source_capacity();
+        let is_left = self.left_scales.contains(&workload.id)
+            || self.owner.rescaled.leaves(workload.object)
+            || is_once
+            || workload.takes_source_capacity();
         self.replicas_written(workload).filter(|_| !is_left)
     }
 

@@ -5,6 +5,8 @@ use std::sync::Arc;
 
 use super::numbers::provided::Provided;
 use super::platform::load_balancer::GoogleGateways;
+use super::platform::mesh::MeshDefault;
+use super::platform::rescalers::Rescaled;
 use super::relations::demand::{Care, Demand, Tellers, is_reached_at_home};
 use super::relations::draft::images_to_fill_in;
 use super::relations::priority::Priorities;
@@ -31,6 +33,12 @@ pub(super) struct Owner {
     pub(super) has_gpu_pool: bool,
     /// The file with a policy that makes budgets in the cluster.
     pub(super) budget_maker: Option<String>,
+    /// Whether EKS Auto Mode makes its load balancers.
+    pub(super) has_auto_mode: bool,
+    /// How the proxies of its Istio stop; of several, the soonest.
+    pub(super) mesh: Option<MeshDefault>,
+    /// The workloads about whose replicas another program decides.
+    pub(super) rescaled: Arc<Rescaled>,
     /// What the project's PriorityClasses say.
     pub(super) priorities: Priorities,
     /// Its storage classes and volumes.
@@ -49,17 +57,6 @@ pub(super) struct Owner {
 }
 
 impl Cluster<'_> {
-    /// Says which file, if any, has the GPUs cut into slices, and whether nodes with more are made when pods ask.
-    pub(crate) fn know_gpus(&mut self, slicer: Option<String>, has_pool: bool) {
-        self.owner.has_gpu_pool = has_pool;
-        self.owner.gpu_slicer = slicer;
-    }
-
-    /// Says whether the values of a chart have Argo CD apply on the server.
-    pub(crate) fn know_syncs_in_values(&mut self, on_server: bool) {
-        self.owner.may_sync_on_server = on_server;
-    }
-
     /// Learns from all that is written in a project, and from the names of what Helm installs, what its owner asks for.
     pub(crate) fn know_owner<'p>(
         &mut self,

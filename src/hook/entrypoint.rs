@@ -436,6 +436,7 @@ fn is_daemon(words: &[String]) -> bool {
         "nginx" | "openresty" => !told("daemon off"),
         "httpd" | "apache2" | "apachectl" | "apache2ctl" => !told("FOREGROUND"),
         "service" | "rc-service" | "catalina.sh" => told("start"),
+        "celery" | "gunicorn" => arguments.iter().any(|word| matches!(word.as_str(), "--daemon" | "--detach" | "-D")),
         _ => path.contains("/init.d/") && told("start"),
     }
 }

@@ -11,7 +11,7 @@ use std::ops::Range;
 
 use super::locate;
 use super::worlds::sets::{is_open_set, is_set};
-use crate::cluster::{is_for_users, is_kustomization, makes_budgets};
+use crate::cluster::{Sign, is_for_users, is_kustomization};
 use crate::compose::helm;
 use crate::join::{Join, by_parts, in_turn};
 use crate::model::{self, Body, Object, Problem, ProblemKind};
@@ -35,14 +35,8 @@ pub struct File {
     pub(super) origins: Vec<(Span, Origin)>,
     /// Whether a program writes it anew, as it says itself.
     pub(super) is_generated: bool,
-    /// Whether it has the GPUs of its cluster cut into slices, of which each pod gets one.
-    pub(super) slices_gpus: bool,
-    /// Whether it has Karpenter make nodes with GPUs.
-    pub(super) has_gpu_pool: bool,
-    /// Whether it has values with which a chart tells Argo CD to apply on the server.
-    pub(super) syncs_on_server: bool,
-    /// Whether it has a policy that makes budgets.
-    pub(super) makes_budgets: bool,
+    /// What its text tells about its clusters.
+    pub(super) signs: Vec<Sign>,
     /// The charts that Flux or k3s is to release.
     pub(super) releases: Vec<Release>,
     /// The oldest Kubernetes that a chart says it is for.
@@ -126,10 +120,7 @@ fn read_text(id: SourceId, source: Source, text: &str, join: Join<'_>) -> (File,
         (file.oldest, file.is_deprecated) = (helm::oldest_kubernetes(text), helm::is_deprecated(text));
         file.is_published = helm::is_published(text);
     }
-    file.slices_gpus = classify::slices_gpus(text);
-    file.has_gpu_pool = file.objects.iter().any(|object| object.kind.value == "NodePool") && text.contains(".com/gpu");
-    file.syncs_on_server = file.source.path.contains("values") && classify::syncs_on_server(text);
-    file.makes_budgets = file.objects.iter().any(|object| object.kind.ends_with("Policy")) && makes_budgets(text);
+    file.signs = Sign::all_in(&file.source, text, &file.objects);
     file.note_outdated(text);
     file.trouble = file.trouble.map(|(offset, reason)| (line_of(text, offset), reason));
     file.objects.shrink_to_fit();
@@ -190,10 +181,7 @@ impl File {
             ignores: Vec::new(),
             origins: Vec::new(),
             is_generated: false,
-            slices_gpus: false,
-            has_gpu_pool: false,
-            syncs_on_server: false,
-            makes_budgets: false,
+            signs: Vec::new(),
             releases: Vec::new(),
             oldest: None,
             is_deprecated: false,

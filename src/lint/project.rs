@@ -38,7 +38,7 @@ use super::worlds::paths::folder_of;
 use super::worlds::world::World;
 use super::worlds::{Fate, Worlds, dropped};
 use super::{File, locate};
-use crate::cluster::{Beside, Cluster, OwnImages, Purpose, Purposes, Repositories, is_patch, perhaps_own};
+use crate::cluster::{Beside, Cluster, OwnImages, Purposes, Repositories, is_patch, perhaps_own};
 use crate::config::{Config, Settings};
 use crate::finding::Finding;
 use crate::join::{Join, both, in_turn};
@@ -152,11 +152,9 @@ impl<'f> Project<'f> {
         let mut cluster = Cluster::new_knowing(&sources, objects, problems, &purposes, join);
         let all = by_id.iter().flatten();
         let releases = all.clone().flat_map(|file| &file.releases).map(|release| release.name.as_str());
-        let slicer = all.clone().filter(|file| file.slices_gpus).map(|file| &file.source.path).min();
-        cluster.know_gpus(slicer.cloned(), all.clone().any(|file| file.has_gpu_pool));
-        let makers = all.clone().filter(|file| file.makes_budgets && Purpose::of(&file.source) < Purpose::Aside);
-        cluster.know_budget_maker(makers.map(|file| &file.source.path).min().cloned());
-        cluster.know_syncs_in_values(all.clone().any(|file| file.syncs_on_server));
+        for file in all.clone() {
+            file.signs.iter().for_each(|sign| cluster.know(sign, &file.source));
+        }
         cluster.know_owner(all.clone().flat_map(|file| &file.objects), all.map(|file| &file.source), releases, join);
         if let Some(worlds) = worlds.filter(|worlds| worlds.has_left_over()) {
             let folder = |id: SourceId| by_id.get(id.0 as usize)?.map(|file| folder_of(file.source.location()));

@@ -62,6 +62,8 @@ pub struct Workload {
     pub completions: Field<i64>,
     /// Whether a Job has a `podFailurePolicy` that ignores some failures.
     pub has_failure_policy: bool,
+    /// Whether a Job replaces a pod only once that has ended: by `podReplacementPolicy`, or as any `podFailurePolicy` implies.
+    pub replaces_ended: bool,
     /// `storageClassName` of each of `volumeClaimTemplates`.
     pub claim_classes: Vec<Field<String>>,
     /// Claims that a StatefulSet makes itself: it has volumes of its own.

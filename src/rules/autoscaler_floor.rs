@@ -23,6 +23,9 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
             (help, repair) = (format!("{}, {help}", obstacle.condition()), None);
         } else if cluster.has_to_share_a_node(workload) {
             help = format!("let it run on any node first, then {help}");
+        } else if cluster.replicas_of(workload).declared < Some(2) {
+            // An autoscaler that never had to add a pod proves nothing.
+            help = format!("if several may run at once, {help}");
         }
         // No pod at night is a choice, and so is one pod for what is there to be tried.
         if minimum == 0 && written.is_some() || cluster.purpose_of(workload.object) != Purpose::Use {

@@ -2,6 +2,7 @@ use crate::cluster::{Cluster, Feature, MissedTarget};
 use crate::finding::{Finding, Severity};
 use crate::model::{AutoscalerKind, group_of};
 use crate::repair::Repair;
+use crate::words::in_other_namespace;
 
 pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
     for autoscaler in cluster.autoscalers() {
@@ -39,21 +40,12 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
             }
             MissedTarget::Namespace(workload) => {
                 let namespace = workload.object.namespace().unwrap_or("default");
-                let metadata = &autoscaler.object.metadata;
-                let help = format!("set `namespace: {namespace}`");
-                Finding::at(
-                    metadata.namespace.place().unwrap_or_else(|| autoscaler.object.title()),
+                let finding = Finding::at(
+                    autoscaler.object.metadata.namespace.place().unwrap_or_else(|| autoscaler.object.title()),
                     format!("{title} scales nothing: {} is in namespace `{namespace}`", workload.title()),
-                )
-                .label("another namespace")
-                .because(workload.object.title(), "this is probably what it should scale")
-                .repair(
-                    metadata
-                        .block
-                        .as_ref()
-                        .map(|metadata| Repair::risky(help.as_str()).set(metadata.span, &["namespace"], namespace)),
-                )
-                .help(help)
+                );
+                in_other_namespace(cluster, finding, autoscaler.object, workload)
+                    .because(workload.object.title(), "this is probably what it should scale")
             }
             MissedTarget::Name(target, workload) => {
                 let kind = target.kind.known().map_or("Deployment", String::as_str);

@@ -27,8 +27,11 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         } else {
             ""
         };
-        let waits =
-            if cluster.may_use(Feature::PodReplacementPolicy) { ", with `podReplacementPolicy: Failed`" } else { "" };
+        let waits = if cluster.may_use(Feature::PodReplacementPolicy) && !workload.replaces_ended {
+            ", with `podReplacementPolicy: Failed`"
+        } else {
+            ""
+        };
         let mut finding = Finding::at(
             place,
             format!(

@@ -28,9 +28,12 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         }
         let workloads: Vec<_> = direct.iter().filter(|(workload, _)| cluster.is_in(*workload, namespace)).collect();
         let Some((_, target)) = workloads.first() else { continue };
-        let due = if target.object.group() == "eks.amazonaws.com" { AUTO_MODE_LABEL } else { LABEL };
-        let is_known = target.object.kind.value == "TargetGroupBinding";
-        let other = if is_known { String::new() } else { format!("; EKS Auto Mode reads `{AUTO_MODE_LABEL}` instead") };
+        let (due, other) = if cluster.is_of_auto_mode(target) {
+            (AUTO_MODE_LABEL, format!("; without EKS Auto Mode it is `{LABEL}`"))
+        } else {
+            (LABEL, format!("; EKS Auto Mode reads `{AUTO_MODE_LABEL}` instead"))
+        };
+        let other = if target.object.kind.value == "TargetGroupBinding" { "" } else { &other };
         let titles: Vec<String> = workloads.iter().map(|(workload, _)| workload.title()).collect();
         let place = labels
             .get(due)

@@ -31,7 +31,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
                 labels: Some((selector.span, "matchLabels")),
                 meant: "this is probably what it should guard",
             };
-            let mut finding = stray.misses(&near).about(budget.subject());
+            let mut finding = stray.misses(cluster, &near).about(budget.subject());
             let step = (finding.help.unwrap_or_default(), finding.repair);
             let (help, repair) = cluster.guard_with(budget, near.workload(), step);
             (finding.help, finding.repair) = (Some(help), repair);

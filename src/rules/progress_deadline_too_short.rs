@@ -2,6 +2,8 @@ use crate::cluster::Cluster;
 use crate::finding::{Finding, Severity};
 use crate::repair::Repair;
 
+const HOUR: i64 = 3600;
+
 pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
     for workload in cluster.workloads() {
         let Some(deadline) = cluster.progress_deadline(workload) else { continue };
@@ -36,9 +38,15 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         let is_expected =
             too_short && deadline.place.is_some() || start.by_readiness || start.at_least >= deadline.seconds;
         // Whoever waits for a broken rollout waits that long, and may have chosen the deadline for that.
-        let repair = Repair::safe(&help).risky_if(enough > 3600 || !is_expected && deadline.place.is_some());
+        let repair = Repair::safe(&help).risky_if(enough > HOUR || !is_expected && deadline.place.is_some());
         let repair = workload.set_in_spec(repair, "progressDeadlineSeconds", enough);
-        finding = finding.help(help).repair(repair).about(workload.subject());
+        // A probe that waits for hours is meant never to give up, but a rollout should.
+        finding = if is_expected || needs <= HOUR {
+            finding.help(help).repair(repair)
+        } else {
+            finding.help("set `progressDeadlineSeconds` to twice the time that a start really takes")
+        };
+        finding = finding.about(workload.subject());
         out.push(if is_expected { finding } else { finding.severity(Severity::Info) });
     }
 }

@@ -1,6 +1,6 @@
 //! What is said about a selector that matches nothing, and just misses the workload that it was probably meant for.
 
-use crate::cluster::{NearMiss, WorkloadRef, allow};
+use crate::cluster::{Cluster, NearMiss, WorkloadRef, allow};
 use crate::finding::Finding;
 use crate::model::{Object, Selector};
 use crate::repair::Repair;
@@ -24,27 +24,16 @@ pub(crate) struct Stray<'c> {
 
 impl Stray<'_> {
     /// What is in the way, and how to have it match.
-    pub(crate) fn misses(&self, near: &NearMiss<'_>) -> Finding {
+    pub(crate) fn misses(&self, cluster: &Cluster<'_>, near: &NearMiss<'_>) -> Finding {
         let Self { outcome, selector, place, .. } = self;
         let workload = near.workload();
         let other = workload.title();
         let finding = match near {
             NearMiss::Namespace(_) => {
                 let namespace = workload.object.namespace().unwrap_or("default");
-                let write = format!("set `namespace: {namespace}`");
-                let metadata = &self.object.metadata;
-                Finding::at(
-                    metadata.namespace.place().unwrap_or(*place),
-                    format!("{outcome}: {other}, which it would match, is in namespace `{namespace}`"),
-                )
-                .label("another namespace")
-                .repair(
-                    metadata
-                        .block
-                        .as_ref()
-                        .map(|metadata| Repair::risky(write.as_str()).set(metadata.span, &["namespace"], namespace)),
-                )
-                .help(write)
+                let message = format!("{outcome}: {other}, which it would match, is in namespace `{namespace}`");
+                let place = self.object.metadata.namespace.place().unwrap_or(*place);
+                in_other_namespace(cluster, Finding::at(place, message), self.object, workload)
             }
             NearMiss::ObjectLabels(_) => Finding::at(
                 *place,
@@ -120,4 +109,21 @@ impl Stray<'_> {
     fn asks_for_more(&self) -> bool {
         self.selector.labels.entries.len() + self.selector.expressions.len() > 1
     }
+}
+
+/// A finding about an object that misses a workload by its namespace, with the way to bring them together.
+pub(crate) fn in_other_namespace(
+    cluster: &Cluster<'_>,
+    finding: Finding,
+    object: &Object,
+    workload: WorkloadRef<'_>,
+) -> Finding {
+    let finding = finding.label("another namespace");
+    if let Some(help) = cluster.way_back(workload, object) {
+        return finding.help(help);
+    }
+    let namespace = workload.object.namespace().unwrap_or("default");
+    let write = format!("set `namespace: {namespace}`");
+    let metadata = object.metadata.block.as_ref();
+    finding.repair(metadata.map(|it| Repair::risky(write.as_str()).set(it.span, &["namespace"], namespace))).help(write)
 }

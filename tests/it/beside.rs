@@ -1201,3 +1201,18 @@ fn cloud_deploy_fills_in_the_number_before_its_comment() {
         assert_eq!(finding.is_null(), is_silent, "{line}");
     }
 }
+
+#[test]
+fn no_sleep_is_run_in_a_part_that_is_built_without_one() {
+    for (part, is_fixed) in [("api", false), ("web", true)] {
+        let web = deployment(&format!("          image: 1.dkr.ecr.eu-west-1.amazonaws.com/harbour-{part}:3f2c1ab"));
+        let folder = project(&[
+            ("web.yaml", &web),
+            ("service.yaml", SERVICE),
+            ("Dockerfile.api", "FROM gcr.io/distroless/static\nCOPY api /\nENTRYPOINT [\"/api\"]\n"),
+            ("Dockerfile.web", "FROM debian:13\nCOPY web /\nENTRYPOINT [\"/web\"]\n"),
+        ]);
+        let (_, diff, _) = run(&folder, &["--diff", "--unsafe-fixes", "--kubernetes-version", "1.28"]);
+        assert_eq!(diff.contains("sleep"), is_fixed, "{part}");
+    }
+}

@@ -37,6 +37,7 @@ mod server;
 mod server_charts;
 mod settings;
 mod shortcut;
+mod signs;
 mod simulate;
 mod styles;
 mod support;

@@ -107,6 +107,7 @@ pub(super) fn walk_error(error: &ignore::Error) -> (Option<PathBuf>, String) {
 fn is_named_like_a_template(name: &str) -> bool {
     let Some((stem, ending)) = name.rsplit_once('.') else { return false };
     let is_of_yaml = [".yaml", ".yml"].iter().any(|extension| stem.ends_with(extension));
-    let stands_alone = ["tmpl", "tpl"].contains(&ending) && !stem.contains('.') && !stem.starts_with('_');
+    let stands_alone =
+        ["j2", "tftpl", "tmpl", "tpl"].contains(&ending) && !stem.contains('.') && !stem.starts_with('_');
     is_of_yaml && OF_TEMPLATES.contains(&ending) || stands_alone
 }

@@ -54,7 +54,11 @@ impl Cluster<'_> {
             _ if self.may_be_rescaled(workload) => return unknown,
             _ => {}
         }
-        let declared = if self.replicas_are_patched(workload) { None } else { workload.replicas.or(DEFAULT_REPLICAS) };
+        let is_open = self.replicas_are_patched(workload)
+            || self.owner.rescaled.writes(workload.object)
+            // It has none until somebody scales it, and keeps that number.
+            || workload.needs_replicas() && workload.replicas.is_absent();
+        let declared = if is_open { None } else { workload.replicas.or(DEFAULT_REPLICAS) };
         if let Some(autoscaler) = self.autoscalers_of(workload).next() {
             return Replicas { lowest: autoscaler.minimum(), declared, floor: Floor::Autoscaler(autoscaler) };
         }

@@ -4,7 +4,6 @@ use std::time::Duration;
 
 use super::own_delay::own_delays;
 use crate::cluster::platform::image::{is_gateway_proxy, is_sidecar, only_follows, serves_others, watches};
-use crate::cluster::platform::mesh::ISTIO_DRAIN;
 use crate::cluster::platform::workers::only_fetches;
 use crate::cluster::relations::exposure::probes;
 use crate::cluster::{Cluster, ContainerRef, Feature, WorkloadRef, whole_seconds};
@@ -171,7 +170,7 @@ impl Cluster<'_> {
         if is_gateway_proxy(container.container) {
             // What the pod's annotations say about it is another rule's business.
             let waits = container.env.iter().any(|entry| entry.name == "EXIT_ON_ZERO_ACTIVE_CONNECTIONS");
-            return (!waits && self.proxy_drain(container.workload).is_none()).then_some(ISTIO_DRAIN);
+            return self.usual_istio_drain().filter(|_| !waits && self.proxy_drain(container.workload).is_none());
         }
         match own_delays(container).map(|(time, _)| time).max() {
             Some(time) => Some(time),

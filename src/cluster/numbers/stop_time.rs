@@ -4,6 +4,7 @@ mod files;
 mod programs;
 mod reader;
 mod start;
+mod traefik;
 
 use std::time::Duration;
 
@@ -74,7 +75,10 @@ impl Cluster<'_> {
             waits.then_some(StopTime { program: &program.name, time, place, elsewhere, from_hook, serves_on: false })
         });
         let drains = || {
-            let ((time, place), program) = (self.drain_behind_hook(container)?, "Istio's proxy");
+            let is_longest = |(time, _): &(Duration, Span)| own_delays(container).all(|(delay, _)| delay <= *time);
+            let of_traefik = || traefik::stop_time(container).filter(is_longest).zip(Some("Traefik"));
+            let ((time, place), program) =
+                self.drain_behind_hook(container).zip(Some("Istio's proxy")).or_else(of_traefik)?;
             (time < LONGEST).then_some(StopTime {
                 program,
                 time,

@@ -16,11 +16,6 @@ impl Cluster<'_> {
         let mut all = all.iter().filter_map(|&id| self.object(id));
         all.any(|it| self.share_namespace(it, workload.object) && self.distance(it, workload.object) <= Distance::Near)
     }
-
-    /// Says which file, if any, has a policy that makes budgets.
-    pub(crate) fn know_budget_maker(&mut self, file: Option<String>) {
-        self.owner.budget_maker = file;
-    }
 }
 
 /// Whether a text has such a policy, for Kyverno.

@@ -113,6 +113,15 @@ impl Cluster<'_> {
         })
     }
 
+    /// Whether EKS Auto Mode makes a load balancer: by its binding, or as a class of the project names that controller.
+    pub fn is_of_auto_mode(&self, target: &DirectTarget<'_>) -> bool {
+        match target.object.group() {
+            "eks.amazonaws.com" => true,
+            "elbv2.k8s.aws" => false,
+            _ => self.owner.has_auto_mode,
+        }
+    }
+
     /// Whether a workload's pods wait for a condition of their own before they count as ready.
     pub fn has_readiness_gate(&self, workload: WorkloadRef<'_>) -> bool {
         let is_of_kruise = |gate: &Field<String>| gate.known().is_some_and(|it| it == "InPlaceUpdateReady");

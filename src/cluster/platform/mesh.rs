@@ -4,15 +4,17 @@
 use std::time::Duration;
 
 use super::load_balancer::value_is;
+use crate::cluster::signs::values_of;
 use crate::cluster::{Cluster, ContainerRef, Feature, Grace, WorkloadRef};
 use crate::model::{Labels, PodTemplate, WorkloadKind};
 use crate::policy::Version;
 use crate::repair::Repair;
 use crate::source::Span;
+use crate::yaml::indentation;
 
 /// Istio's proxy in a regular container: it drains from its SIGTERM on, for 5 s unless told otherwise.
 /// Source: istio/api `mesh/v1alpha1/proxy.proto`, `termination_drain_duration`.
-pub(in crate::cluster) const ISTIO_DRAIN: Duration = Duration::from_secs(5);
+const ISTIO_DRAIN: Duration = Duration::from_secs(5);
 /// Istio 1.27 and later use a native sidecar from this version of Kubernetes on (istio#56428).
 const ISTIO_NATIVE: Version = Version::new(1, 33);
 
@@ -39,6 +41,32 @@ pub struct ProxyDrain {
     pub until: Option<&'static str>,
     /// Whether the pod says that it is none.
     pub is_regular: bool,
+}
+
+/// How the proxies of a whole installation of Istio stop, unless their pods say otherwise.
+#[derive(Copy, Clone, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum MeshDefault {
+    /// After this time.
+    Drains(Duration),
+    /// With their last connection, whatever time is written.
+    Waits,
+}
+
+impl MeshDefault {
+    /// What `defaultConfig` says in an `IstioOperator`, the values of istiod's chart, or its ConfigMap.
+    pub(in crate::cluster) fn of(text: &str) -> Option<Self> {
+        const KEY: &str = "defaultConfig:";
+        let (before, behind) = text.contains(KEY).then(|| text.split_once(KEY))??;
+        let column = before.rsplit('\n').next().filter(|line| !line.contains('#'))?.len();
+        let mut lines = behind.split_inclusive('\n');
+        let is_inside =
+            |line: &&str| line.trim().is_empty() || line.trim_start().starts_with('#') || indentation(line) > column;
+        let config: String = lines.next().into_iter().chain(lines.take_while(is_inside)).collect();
+        if values_of("EXIT_ON_ZERO_ACTIVE_CONNECTIONS", &config).any(|it| it == "true") {
+            return Some(Self::Waits);
+        }
+        values_of("terminationDrainDuration", &config).find(|it| !it.is_empty()).and_then(go_duration).map(Self::Drains)
+    }
 }
 
 /// A mesh.
@@ -165,6 +193,15 @@ impl Cluster<'_> {
         drain.written.is_some() && drain.serves >= grace.duration() && !is_just_in_time
     }
 
+    /// For how long Istio's proxy drains where its pod does not say; `None` where it waits for its last connection.
+    pub(in crate::cluster) fn usual_istio_drain(&self) -> Option<Duration> {
+        match self.owner.mesh {
+            None => Some(ISTIO_DRAIN),
+            Some(MeshDefault::Drains(time)) => Some(time),
+            Some(MeshDefault::Waits) => None,
+        }
+    }
+
     fn istio(&self, template: &PodTemplate, workload: WorkloadRef<'_>) -> Option<ProxyDrain> {
         let annotations = &template.annotations;
         let asked = |labels: &Labels, key, value| labels.value(key).is_some_and(|known| known == value);
@@ -207,6 +244,7 @@ impl Cluster<'_> {
                 return Some(ProxyDrain { until, ..ProxyDrain::written(Mesh::Istio, serves, place) });
             }
         }
+        let serves = self.usual_istio_drain()?;
         let asks = [annotations, &template.labels].into_iter().find_map(|labels| {
             labels.get(inject).filter(|label| label.value.known().is_some_and(|value| value == "true"))
         });
@@ -215,11 +253,7 @@ impl Cluster<'_> {
         let asks = asks.or_else(|| annotations.get("sidecar.istio.io/nativeSidecar").filter(|_| is_for_all));
         let unread = unread(workload, ISTIO_CONFIG, &["terminationDrainDuration", "EXIT_ON_ZERO_ACTIVE_CONNECTIONS"]);
         let place = unread.or_else(|| asks.filter(|_| !may_be_native)?.value.place())?;
-        Some(ProxyDrain {
-            until,
-            is_regular,
-            ..ProxyDrain::by_default(Mesh::Istio, ISTIO_DRAIN, place, unread.is_some())
-        })
+        Some(ProxyDrain { until, is_regular, ..ProxyDrain::by_default(Mesh::Istio, serves, place, unread.is_some()) })
     }
 
     fn linkerd(&self, template: &PodTemplate, workload: WorkloadRef<'_>) -> Option<ProxyDrain> {

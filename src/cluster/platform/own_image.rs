@@ -136,8 +136,8 @@ impl Cluster<'_> {
             })
     }
 
-    /// Whether the image of a container is built upon one without programs: by its Dockerfile, or by each of the project
-    /// where nothing tells which one it is.
+    /// Whether the image of a container is built upon one without programs: by its Dockerfile, by those that are called
+    /// as its name ends, or by each of the project where nothing tells which one it is.
     pub(super) fn is_built_bare(&self, container: ContainerRef<'_>, is_bare: impl Fn(&Image<'_>) -> bool) -> bool {
         let Some(image) = container.container.image_or_pattern().map(Image::parse) else { return false };
         let Some(repository) = self.repository(container) else { return false };
@@ -152,9 +152,13 @@ impl Cluster<'_> {
         }
         let recipes = recipes(&repository);
         let titles: Vec<&str> = recipes.iter().map(|(_, title)| *title).collect();
-        !recipes.is_empty()
-            && is_called_like(&image, &repository, &titles)
-            && recipes.iter().all(|(path, _)| ends_bare(path))
+        let is_part = |title: &str| image.name.strip_suffix(title).is_some_and(|rest| rest.ends_with(['-', '_']));
+        let is_alike = is_called_like(&image, &repository, &titles);
+        let mut parts = recipes.iter().filter(|(_, title)| is_part(title)).peekable();
+        if parts.peek().is_some() && (is_alike || !is_foreign(&image)) {
+            return parts.all(|(path, _)| ends_bare(path));
+        }
+        !recipes.is_empty() && is_alike && recipes.iter().all(|(path, _)| ends_bare(path))
     }
 
     /// Whether a container's arguments may go to dumb-init, which signals all that it has started: it is the entrypoint of a

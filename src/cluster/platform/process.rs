@@ -274,7 +274,8 @@ impl Cluster<'_> {
             [&spec.share_process_namespace, &spec.host_pid].iter().any(|field| !matches!(field.or(false), Some(false)));
         let only_stays = |first: &String| matches!(first.rsplit('/').next(), Some("sleep" | "tail" | "cat"));
         let serves = !process.container.ports.is_empty() || self.is_exposed(process.container);
-        let leaves = entry.frame == Frame::Daemon || process.ends_in_sleep();
+        let leaves =
+            entry.frame == Frame::Daemon && !starts_fetcher(&entry.command.join(" ")) || process.ends_in_sleep();
         let idle = entry.command.first().is_none_or(only_stays) || (leaves && !serves);
         if !(process.has_command || process.runs_arguments()) || shared || idle || self.hook_may_stop(process.container)
         {

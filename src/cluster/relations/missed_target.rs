@@ -24,6 +24,25 @@ impl MissedTarget<'_> {
 }
 
 impl Cluster<'_> {
+    /// What to write where a workload is the one that has strayed from an object's namespace: nothing else is in its own,
+    /// and more is in that of the object.
+    pub(crate) fn way_back(&self, workload: WorkloadRef<'_>, to: &Object) -> Option<String> {
+        let has_company = |object: &Object| {
+            let is_there = |it: &Object| {
+                it.namespace() == object.namespace()
+                    || it.kind.value == "Namespace" && Some(it.name()) == object.namespace()
+            };
+            self.objects().any(|it| is_there(it) && it.span != object.span)
+        };
+        let (own, other) = workload.object.namespace().zip(to.namespace())?;
+        (!has_company(workload.object) && has_company(to)).then(|| {
+            format!(
+                "if `{own}` is a slip, set `namespace: {other}` in {}; else set `namespace: {own}` here",
+                workload.title()
+            )
+        })
+    }
+
     /// Why an autoscaler certainly scales nothing.
     pub fn missed_target<'c>(&'c self, autoscaler: Of<'c, Autoscaler>) -> Option<MissedTarget<'c>> {
         self.misnamed_target(autoscaler).or_else(|| misgrouped_target(autoscaler.body))

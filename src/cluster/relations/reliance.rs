@@ -14,7 +14,7 @@ use crate::model::{
 use crate::source::Span;
 
 /// What folders are called whose files were copied from their makers.
-pub(crate) const OF_OTHERS: &[&str] = &["vendor", "vendored", "upstream", "third_party", "third-party"];
+pub(crate) const OF_OTHERS: &[&str] = &["vendor", "vendored", "upstream", "third_party", "third-party", "cue.mod"];
 
 /// A sign that somebody relies on a workload being available.
 #[derive(Clone, Debug)]

@@ -91,21 +91,6 @@ pub(super) fn template_of(document: &str) -> Option<(&str, Option<&str>)> {
     Some((kind, of_metadata(document, "name:")))
 }
 
-/// Whether a text has the option of Argo CD's applications to apply on the server, in a list and in no comment.
-pub(super) fn syncs_on_server(text: &str) -> bool {
-    let mut lines =
-        text.match_indices("ServerSideApply=true").filter_map(|(at, _)| text.get(..at)?.rsplit('\n').next());
-    lines.any(|before| !before.contains('#') && !before.contains("sync-options"))
-}
-
-/// Whether a text has settings by which pods share a GPU, in a ConfigMap or in the values of a chart.
-/// Source: NVIDIA/k8s-device-plugin `README.md`, "Shared Access to GPUs".
-pub(super) fn slices_gpus(text: &str) -> bool {
-    static KEY: LazyLock<Finder<'_>> = LazyLock::new(|| Finder::new(" timeSlicing:"));
-    let is_key = |at: usize| text.get(..at).is_some_and(|before| before.trim_end_matches(' ').ends_with('\n'));
-    KEY.find_iter(text.as_bytes()).any(is_key)
-}
-
 /// What a document's metadata says behind a key, if it is written as most are.
 pub(super) fn of_metadata<'d>(document: &'d str, key: &str) -> Option<&'d str> {
     static METADATA: LazyLock<Finder<'_>> = LazyLock::new(|| Finder::new("\nmetadata:"));

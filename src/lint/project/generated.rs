@@ -27,6 +27,11 @@ pub(super) fn settle<'f>(
         let Some(repair) = &finding.repair else { continue };
         let place = repair.changes.first().map_or(finding.span, Change::base);
         let Some(file) = file(place.source).filter(|file| file.source.path != STDIN) else { continue };
+        if repair.changes.iter().any(|change| has_setter(change, file) == Some(true)) {
+            finding.repair = None;
+            finding.by_hand = Some("the comment behind the value names a setter, which would undo it");
+            continue;
+        }
         let rendered = origin::at(&file.origins, place).map(|origin| origin.renderer);
         if !file.is_generated && rendered.is_none() {
             continue;
@@ -51,4 +56,22 @@ pub(super) fn settle<'f>(
 
 fn is_copied(file: &File) -> bool {
     file.source.within_project().rsplit('/').skip(1).any(|folder| OF_OTHERS.contains(&folder))
+}
+
+/// Whether kpt or Cloud Deploy writes the value anew that a change sets.
+/// Source: kpt-functions-catalog `functions/go/apply-setters`; <https://cloud.google.com/deploy/docs/parameters>
+fn has_setter(change: &Change, file: &File) -> Option<bool> {
+    const SETTERS: [&str; 2] = ["# kpt-set:", "# from-param:"];
+    let (Change::Set { at, .. } | Change::Replace { at, .. }) = change else { return None };
+    let text = file.whole_text().filter(|_| at.base.source == file.id)?;
+    let (inside, behind) =
+        text.get(at.base.start as usize..)?.split_at_checked((at.base.end - at.base.start) as usize)?;
+    let key = at.path.last()?;
+    let is_set = |(at, _)| {
+        let rest = inside.get(at + key.len()..).unwrap_or("");
+        // The comment of the last line is no part of the mapping.
+        let comment = rest.split_once('\n').map_or_else(|| behind.lines().next().unwrap_or(""), |(line, _)| line);
+        rest.starts_with(':') && SETTERS.iter().any(|setter| comment.contains(setter))
+    };
+    Some(inside.match_indices(key.as_str()).any(is_set))
 }

@@ -93,6 +93,7 @@ pub(super) fn workload(kind: WorkloadKind, object: &Fields<'_, '_>, metadata: &M
             .unwrap_or(&spec)
             .get("podFailurePolicy")
             .is_some_and(|it| it.node.to_json().contains("Ignore")),
+        replaces_ended: replaces_ended(job.as_ref().unwrap_or(&spec)),
         claim_classes: spec.each("volumeClaimTemplates", &CUSTOM).iter().map(claim_class).collect(),
         claim_templates: spec.items("volumeClaimTemplates").len(),
         claim_names: claim_names(&spec),
@@ -203,6 +204,7 @@ fn empty(kind: WorkloadKind) -> Workload {
         parallelism: Field::Absent,
         completions: Field::Absent,
         has_failure_policy: false,
+        replaces_ended: false,
         claim_classes: Vec::new(),
         claim_templates: 0,
         claim_names: Vec::new(),
@@ -313,4 +315,9 @@ fn paused(kind: WorkloadKind, spec: &Fields<'_, '_>) -> Field<bool> {
         _ => None,
     };
     inside.map(|fields| fields.boolean("paused")).unwrap_or_default()
+}
+
+fn replaces_ended(job: &Fields<'_, '_>) -> bool {
+    job.get("podFailurePolicy").is_some()
+        || job.get("podReplacementPolicy").is_some_and(|it| it.node.text() == "Failed")
 }

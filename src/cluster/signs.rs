@@ -1,0 +1,99 @@
+//! What the text of a file tells about its clusters, where that is in no object that is read: settings of other programs.
+
+use std::sync::{Arc, LazyLock};
+
+use memchr::memmem::Finder;
+
+use super::platform::budgets::makes_budgets;
+use super::platform::mesh::MeshDefault;
+use super::platform::rescalers::Rescaler;
+use super::{Cluster, Purpose};
+use crate::model::Object;
+use crate::source::Source;
+
+/// Settings that somebody wrote by hand are shorter. Most bytes of a repository are in longer files.
+const MOST: usize = 32 * 1024;
+
+/// One such thing.
+pub(crate) enum Sign {
+    /// GPUs are cut into slices, of which each pod gets one.
+    SlicedGpus,
+    /// Karpenter makes nodes with GPUs.
+    GpuPool,
+    /// A chart tells Argo CD to apply on the server.
+    SyncOnServer,
+    /// A policy makes budgets.
+    BudgetMaker,
+    /// EKS Auto Mode makes load balancers.
+    AutoMode,
+    /// Istio's proxies stop in another way than by default.
+    Mesh(MeshDefault),
+    /// A program that applies manifests decides about their replicas.
+    Rescaler(Rescaler),
+}
+
+impl Sign {
+    /// Those in a file with some objects.
+    pub(crate) fn all_in(source: &Source, text: &str, objects: &[Object]) -> Vec<Self> {
+        let has = |is_it: fn(&str) -> bool| objects.iter().any(|object| is_it(&object.kind));
+        let settings = if text.len() < MOST { text } else { "" };
+        let signs = [
+            slices_gpus(text).then_some(Self::SlicedGpus),
+            (has(|kind| kind == "NodePool") && text.contains(".com/gpu")).then_some(Self::GpuPool),
+            (source.path.contains("values") && syncs_on_server(text)).then_some(Self::SyncOnServer),
+            (has(|kind| kind.ends_with("Policy")) && makes_budgets(text)).then_some(Self::BudgetMaker),
+            names_auto_mode(settings).then_some(Self::AutoMode),
+            MeshDefault::of(settings).map(Self::Mesh),
+        ];
+        signs.into_iter().flatten().chain(Rescaler::all_in(settings).map(Self::Rescaler)).collect()
+    }
+}
+
+impl Cluster<'_> {
+    /// Learns what a file tells. Of several that tell the same, the first path is named.
+    pub(crate) fn know(&mut self, sign: &Sign, source: &Source) {
+        let first = |known: Option<String>| known.into_iter().chain([source.path.clone()]).min();
+        let owner = &mut self.owner;
+        match sign {
+            Sign::SlicedGpus => owner.gpu_slicer = first(owner.gpu_slicer.take()),
+            Sign::GpuPool => owner.has_gpu_pool = true,
+            Sign::SyncOnServer => owner.may_sync_on_server = true,
+            _ if Purpose::of(source) >= Purpose::Aside => {}
+            Sign::BudgetMaker => owner.budget_maker = first(owner.budget_maker.take()),
+            _ if Purpose::of(source) == Purpose::Lesson => {}
+            Sign::AutoMode => owner.has_auto_mode = true,
+            Sign::Mesh(default) => owner.mesh = owner.mesh.into_iter().chain([*default]).min(),
+            Sign::Rescaler(rescaler) => Arc::make_mut(&mut owner.rescaled).add(rescaler),
+        }
+    }
+}
+
+/// Whether a text has the option of Argo CD's applications to apply on the server, in a list and in no comment.
+fn syncs_on_server(text: &str) -> bool {
+    let mut lines =
+        text.match_indices("ServerSideApply=true").filter_map(|(at, _)| text.get(..at)?.rsplit('\n').next());
+    lines.any(|before| !before.contains('#') && !before.contains("sync-options"))
+}
+
+/// Whether a text has settings by which pods share a GPU, in a ConfigMap or in the values of a chart.
+/// Source: NVIDIA/k8s-device-plugin `README.md`, "Shared Access to GPUs".
+fn slices_gpus(text: &str) -> bool {
+    static KEY: LazyLock<Finder<'_>> = LazyLock::new(|| Finder::new(" timeSlicing:"));
+    let is_key = |at: usize| text.get(..at).is_some_and(|before| before.trim_end_matches(' ').ends_with('\n'));
+    KEY.find_iter(text.as_bytes()).any(is_key)
+}
+
+/// Source: <https://docs.aws.amazon.com/eks/latest/userguide/auto-configure-nlb.html>, and `auto-configure-alb.html` there.
+fn names_auto_mode(text: &str) -> bool {
+    text.contains("eks.amazonaws.com/")
+        && (values_of("controller", text).any(|it| it == "eks.amazonaws.com/alb")
+            || values_of("loadBalancerClass", text).any(|it| it == "eks.amazonaws.com/nlb"))
+}
+
+/// The words behind a key, however deep it is and in whichever style, but not in comments other than ytt's code.
+pub(super) fn values_of<'t>(key: &'t str, text: &'t str) -> impl Iterator<Item = &'t str> {
+    let lines = text.lines().map(|line| line.strip_prefix("#@").unwrap_or(line));
+    let fields = lines.filter_map(|line| line.split('#').next()).flat_map(|line| line.split(['{', ',', '}']));
+    let bare = |word: &'t str| word.trim_matches([' ', '-', '"', '\'']);
+    fields.filter_map(|field| field.split_once(':')).filter(move |(it, _)| bare(it) == key).map(move |(_, it)| bare(it))
+}
