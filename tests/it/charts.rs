@@ -1062,3 +1062,15 @@ fn no_budget_is_switched_on_beside_one_that_is_written() {
     write("budget.yaml", &budget);
     assert_eq!(diff(project.path(), "missing-pdb"), "");
 }
+
+#[test]
+fn a_chart_that_a_script_fetches_anew_gets_no_fix() {
+    let Some((project, write)) = begin_chart("external/web") else { return };
+    write("lameduck.yaml", "");
+    write("external/web/templates/web.yaml", &web_with(HOOK));
+    write("external/web/values.yaml", "lifecycle: {}\n");
+    for (chart, is_fixed) in [("makers/web", false), ("makers/$@", false), ("makers/cache", true)] {
+        write("Makefile", &format!("update:\n\thelm pull -d external --untar {chart}\n"));
+        assert_eq!(diff(project.path(), "missing-prestop-delay").contains("preStop"), is_fixed, "{chart}");
+    }
+}

@@ -1,5 +1,6 @@
 //! What somebody wants as it is, and says so in a comment: budgets that block, pods that stop before new ones start, the
-//! number of replicas, requests for pods that are not Ready, probes without a second try, and ports that lead nowhere.
+//! number of replicas, requests for pods that are not Ready, probes without a second try, no grace period, and ports that
+//! lead nowhere.
 
 use crate::document::Document;
 use crate::finding::{Label, Severity};
@@ -37,6 +38,10 @@ pub(super) fn settle<'f>(diagnostics: &mut [Diagnostic], file: impl Fn(SourceId)
                 let is_advised = |text: &str| text.contains("recommend") && text.contains("recreate");
                 let in_values = || keys.find_map(|key| reason_at(file(key.source)?, *key, &is_advised));
                 file(place.source).and_then(reason).or_else(in_values)
+            }
+            "grace-period-not-positive" => {
+                let says_so = |text: &str| has_any(text, DEAF) && !has_any(text, &[" if ", " when "]);
+                keys.chain([&place]).find_map(|at| reason_at(file(at.source)?, *at, &says_so))
             }
             "hair-trigger-probe" => {
                 let says_so = |text: &str| has_any(text, AT_ONCE) && !has_any(text, &["avoid", "n't", "never", "not "]);
@@ -167,6 +172,9 @@ const UNREADY: &[&str] = &["even ", "before ", "until ", "keep ", "bootstrap", "
 /// Words of whoever wants a probe to act on the first failure.
 const AT_ONCE: &[&str] =
     &["as soon as", "at once", "deliberate", "fail fast", "immediate", "intentional", "on purpose"];
+
+/// Words of whoever knows that a program would not use a grace period.
+const DEAF: &[&str] = &["ignores sigterm", "not handle sigterm", "n't handle sigterm", "not respond to sigterm"];
 
 /// Words of whoever knows that nothing answers at a port.
 const CLOSED: &[&str] = &["is not open", "is closed", "closed port", "no such port", "port does not exist"];

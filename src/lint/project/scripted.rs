@@ -1,6 +1,6 @@
 //! Fixes and help that would get in the way of a script or a pipeline, which does more to a manifest than to apply it.
 
-use crate::cluster::{Repositories, names_data};
+use crate::cluster::{Command, Repositories, names_data};
 use crate::compose::kustomize::join;
 use crate::finding::Finding;
 use crate::lint::File;
@@ -29,6 +29,7 @@ const SOUGHT: &[&str] =
 pub(super) fn settle(diagnostics: &mut [Diagnostic], repositories: &Repositories, files: &[Option<&File>]) {
     for diagnostic in diagnostics.iter_mut().filter(|it| !it.is_live) {
         mind_server_side(&mut diagnostic.finding, repositories, files);
+        mind_pull(diagnostic, repositories, files);
         let Some(repair) = &diagnostic.finding.repair else { continue };
         let place = repair.changes.first().map_or(diagnostic.finding.span, Change::base);
         let Some(file) = files.get(place.source.0 as usize).copied().flatten() else { continue };
@@ -55,6 +56,34 @@ fn mind_server_side(finding: &mut Finding, repositories: &Repositories, files: &
         help.push_str(&format!(
             "; if `{script}` applies it with `--server-side`, another field manager has to own it first, or 1 pod is left"
         ));
+    }
+}
+
+/// `helm pull --untar` writes a chart anew, with its own values.
+fn mind_pull(diagnostic: &mut Diagnostic, repositories: &Repositories, files: &[Option<&File>]) {
+    let file = files.get(diagnostic.finding.span.source.0 as usize).copied().flatten();
+    let Some(file) = file.filter(|_| diagnostic.built.as_ref().is_some_and(|it| !it.wishes.is_empty())) else { return };
+    let unpacks_it = |command: &Command| {
+        let folder = unpacked_by(&command.line).and_then(|folder| join("", &folder));
+        folder
+            .is_some_and(|it| file.source.within_project().strip_prefix(&it).is_some_and(|rest| rest.starts_with('/')))
+    };
+    if let Some(script) = repositories.script_where(file.source.location(), unpacks_it) {
+        diagnostic.drop_repair();
+        let reason = format!("; by values of your own, or at its makers: `{script}` fetches this chart anew");
+        diagnostic.finding.help.iter_mut().for_each(|help| help.push_str(&reason));
+    }
+}
+
+/// The folder that such a command writes. Where a variable names the chart, only one that is called after what others make.
+fn unpacked_by(line: &str) -> Option<String> {
+    let (_, call) = line.contains("--untar").then(|| line.split_once("helm pull "))??;
+    let words = || call.split([' ', '=', '"']).filter(|word| !word.is_empty());
+    let folder = words().skip_while(|word| !["-d", "--destination", "--untardir"].contains(word)).nth(1)?;
+    let chart = words().find(|word| *word != folder && word.contains('/') && !word.starts_with("http"));
+    match chart.and_then(|chart| chart.rsplit('/').next()).filter(|name| !name.contains('$')) {
+        Some(name) => Some(format!("{folder}/{name}")),
+        None => folder.contains("external").then(|| folder.to_owned()),
     }
 }
 

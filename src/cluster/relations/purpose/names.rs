@@ -31,8 +31,16 @@ pub(super) const TESTED: &[&str] = &[
 ];
 
 /// Folders of what tests read, without dashes and underscores: `test-data`, `test_fixtures`.
-pub(super) const OF_TEST_DATA: &[&str] =
-    &["integrationtest", "testcases", "testdata", "testfiles", "testfixture", "testfixtures", "testresources"];
+pub(super) const OF_TEST_DATA: &[&str] = &[
+    "integrationtest",
+    "testcases",
+    "testdata",
+    "testfiles",
+    "testfixture",
+    "testfixtures",
+    "testresources",
+    "unittests",
+];
 
 /// How the names of files end that tests compare with what they get. A manifest in YAML may be called golden for its worth.
 pub(super) const GOLDEN: &[&str] = &[".golden.yaml", ".golden.yml", ".golden.json", "-golden.json", "_golden.json"];
