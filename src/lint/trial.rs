@@ -46,13 +46,25 @@ pub(crate) struct Fragile {
 
 impl Fragile {
     pub(crate) fn of(text: &str) -> Self {
-        let file = read(SourceId(0), Source::new("rendering.yaml", text.as_bytes().to_vec(), Role::Focus));
+        let file = rendering(text);
         let cluster = Project::new([&file], &in_turn).cluster;
         let names = |is_so: &dyn Fn(WorkloadRef<'_>) -> bool| {
             cluster.workloads().filter(|it| is_so(*it)).map(|it| it.object.name().to_owned()).collect()
         };
         Self { costly: names(&|it| cluster.has_costly_update(it)), hurried: names(&|it| cluster.minds_a_slow_stop(it)) }
     }
+}
+
+/// How many Services and budgets of a text select none of its pods.
+pub(crate) fn idle_selectors(text: &str) -> usize {
+    let file = rendering(text);
+    let cluster = Project::new([&file], &in_turn).cluster;
+    cluster.services().filter(|it| cluster.workloads_of_service(*it).next().is_none()).count()
+        + cluster.budgets().filter(|it| cluster.workloads_of_budget(*it).next().is_none()).count()
+}
+
+fn rendering(text: &str) -> File {
+    read(SourceId(0), Source::new("rendering.yaml", text.as_bytes().to_vec(), Role::Focus))
 }
 
 fn with_text(file: &File, text: &str) -> File {

@@ -302,3 +302,20 @@ fn a_job_that_an_upgrade_cannot_change_gets_no_fix() {
     write("charts/web/templates/job.yaml", &format!("{job}  ttlSecondsAfterFinished: 60\n"));
     assert_ne!(diff(project.path(), "grace-period-not-positive"), "");
 }
+
+#[test]
+fn no_budget_is_switched_on_that_needs_the_name_of_its_chart() {
+    let Some((project, write)) = chart(3, false) else { return };
+    for (label, is_fixed) in [("app: {{ .Chart.Name }} ", true), ("app: {{ .Release.Name }} ", false)] {
+        write("charts/web/templates/web.yaml", &web_with("").replace("app: web", label));
+        assert_eq!(diff(project.path(), "missing-pdb").contains("enabled: true"), is_fixed, "{label}");
+    }
+}
+
+#[test]
+fn no_minimum_is_switched_on_for_strangers_who_may_run_one_pod() {
+    let Some((project, write)) = chart(3, false) else { return };
+    assert!(diff(project.path(), "missing-pdb").contains("enabled: true"));
+    write("charts/web/README.md", "helm repo add shop https://example.com/charts\n");
+    assert_eq!(diff(project.path(), "missing-pdb"), "");
+}

@@ -25,7 +25,7 @@ use crate::config::{Config, Settings};
 use crate::finding::Severity;
 use crate::join::in_turn;
 use crate::lint::{self, Fields};
-use crate::report::ObjectName;
+use crate::report::{Diagnostic, ObjectName};
 use crate::source::{Role, Source, SourceId, Span};
 
 /// One rendering of a chart.
@@ -143,14 +143,24 @@ impl Run<'_> {
 
     /// What is found in a rendering, but for the least severe, and for warnings that nobody asks for: by rule, object and container.
     pub(super) fn found(&self, text: &str) -> BTreeSet<Found> {
-        let mut source = Source::new("rendering.yaml", Vec::new(), Role::Focus);
-        text.clone_into(&mut source.text);
-        let mut files = [lint::read(SourceId(0), source)];
-        let settings = Settings::uniform(with_all_rules(&self.config));
-        let report = lint::check_with(&mut files, &settings, Fields::Unnamed, &in_turn);
         let least = |rule| if self.config.selects(rule) { Severity::Warning } else { Severity::Error };
-        let found = report.diagnostics.into_iter().filter(|diagnostic| diagnostic.severity >= least(diagnostic.rule));
+        let found = check(text, with_all_rules(&self.config))
+            .filter(|diagnostic| diagnostic.severity >= least(diagnostic.rule));
         found.map(|diagnostic| (diagnostic.rule.id, diagnostic.object, diagnostic.container)).collect()
+    }
+
+    /// Whether a selector of its rendering only finds pods because the release is taken to be called as the chart.
+    pub(super) fn leans_on_name(&self, text: &str) -> Result<bool, Refusal> {
+        if self.given.release.is_some() {
+            return Ok(false);
+        }
+        let given = Given { release: Some(helm::RELEASE.to_owned()), ..self.given.clone() };
+        let renamed = match (Run { given: &given, config: self.config.clone(), ..*self }).plain() {
+            // Some charts insist on their name.
+            Err(Refusal::Said(_)) => return Ok(false),
+            rendered => rendered?,
+        };
+        Ok(lint::idle_selectors(&renamed) > lint::idle_selectors(text))
     }
 
     fn template(
@@ -288,18 +298,21 @@ fn with_all_rules(config: &Config) -> Config {
     Config { kubernetes, thresholds, select: vec!["all".to_owned()], ..Config::default() }
 }
 
+/// What is found in a rendering alone.
+fn check(text: &str, config: Config) -> impl Iterator<Item = Diagnostic> {
+    let mut source = Source::new("rendering.yaml", Vec::new(), Role::Focus);
+    text.clone_into(&mut source.text);
+    let mut files = [lint::read(SourceId(0), source)];
+    lint::check_with(&mut files, &Settings::uniform(config), Fields::Unnamed, &in_turn).diagnostics.into_iter()
+}
+
 /// The places in a rendering of which anything could be said, whatever is asked for. Without any, places need not be known.
 fn findings(text: &str, config: &Config) -> Vec<Range<u32>> {
     let all = with_all_rules(config);
     // One rule may silence another one, so that fewer find more.
     let chosen = Config { exemptions: Vec::new(), ..config.clone() };
     let find = |config: Config| {
-        let mut source = Source::new("rendering.yaml", Vec::new(), Role::Focus);
-        text.clone_into(&mut source.text);
-        let settings = Settings::uniform(Config { audit: true, ..config });
-        let mut files = [lint::read(SourceId(0), source)];
-        let report = lint::check_with(&mut files, &settings, Fields::Unnamed, &in_turn);
-        report.diagnostics.into_iter().map(|diagnostic| diagnostic.finding.span.start..diagnostic.finding.span.end)
+        check(text, Config { audit: true, ..config }).map(|it| it.finding.span.start..it.finding.span.end)
     };
     let mut places: Vec<Range<u32>> = find(all).chain(find(chosen)).collect();
     places.sort_by_key(|place| (place.start, place.end));

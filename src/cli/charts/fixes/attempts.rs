@@ -129,7 +129,8 @@ impl Workshop<'_> {
             }
             let is_right = differs.iter().all(is_meant)
                 && now.found(&text).is_subset(&before.found)
-                && repeated_keys(&text) <= before.repeated_keys;
+                && repeated_keys(&text) <= before.repeated_keys
+                && !(differs.iter().any(may_select) && now.leans_on_name(&text)?);
             Ok((*run, is_right, differs))
         };
         let rendered: Result<Vec<(usize, bool, Vec<Difference>)>, Refusal> = before.par_iter().map(render).collect();
@@ -199,6 +200,10 @@ fn suits_all(difference: &Difference, Before { text, fragile, .. }: &Before) -> 
     } else {
         difference.path.get(1).is_none_or(|field| !AT_ONCE.contains(&field.as_str()))
     }
+}
+
+fn may_select(difference: &Difference) -> bool {
+    difference.is_new_object() || difference.path.get(1).is_some_and(|field| field == "selector")
 }
 
 fn is_same_object(one: &Difference, meant: &Difference) -> bool {
