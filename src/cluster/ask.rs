@@ -119,7 +119,7 @@ impl Cluster<'_> {
         let is_once = says("kustomize.toolkit.fluxcd.io/ssa", "IfNotPresent")
             || says("client.lifecycle.config.k8s.io/mutation", "ignore");
         let is_left = self.left_scales.contains(&workload.id)
-            || self.owner.rescaled.leaves(workload.object)
+            || self.is_rebased(workload)
             || is_once
             || workload.takes_source_capacity();
         self.replicas_written(workload).filter(|_| !is_left)

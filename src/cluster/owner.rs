@@ -6,7 +6,7 @@ use std::sync::Arc;
 use super::numbers::provided::Provided;
 use super::platform::load_balancer::GoogleGateways;
 use super::platform::mesh::MeshDefault;
-use super::platform::rescalers::Rescaled;
+use super::platform::rescalers::Rescaler;
 use super::relations::demand::{Care, Demand, Tellers, is_reached_at_home};
 use super::relations::draft::images_to_fill_in;
 use super::relations::priority::Priorities;
@@ -33,12 +33,12 @@ pub(super) struct Owner {
     pub(super) has_gpu_pool: bool,
     /// The file with a policy that makes budgets in the cluster.
     pub(super) budget_maker: Option<String>,
-    /// Whether EKS Auto Mode makes its load balancers.
-    pub(super) has_auto_mode: bool,
+    /// Whether EKS Auto Mode alone makes its load balancers, where anything tells.
+    pub(super) is_auto_mode: Option<bool>,
     /// How the proxies of its Istio stop; of several, the soonest.
     pub(super) mesh: Option<MeshDefault>,
-    /// The workloads about whose replicas another program decides.
-    pub(super) rescaled: Arc<Rescaled>,
+    /// What other programs are told about replicas.
+    pub(super) rescalers: Arc<Vec<Rescaler>>,
     /// What the project's PriorityClasses say.
     pub(super) priorities: Priorities,
     /// Its storage classes and volumes.

@@ -26,6 +26,8 @@ pub(crate) enum Sign {
     BudgetMaker,
     /// EKS Auto Mode makes load balancers.
     AutoMode,
+    /// The AWS Load Balancer Controller does.
+    AwsController,
     /// Istio's proxies stop in another way than by default.
     Mesh(MeshDefault),
     /// A program that applies manifests decides about their replicas.
@@ -42,7 +44,8 @@ impl Sign {
             (has(|kind| kind == "NodePool") && text.contains(".com/gpu")).then_some(Self::GpuPool),
             (source.path.contains("values") && syncs_on_server(text)).then_some(Self::SyncOnServer),
             (has(|kind| kind.ends_with("Policy")) && makes_budgets(text)).then_some(Self::BudgetMaker),
-            names_auto_mode(settings).then_some(Self::AutoMode),
+            names_class(settings, "eks.amazonaws.com/").then_some(Self::AutoMode),
+            names_class(settings, ".k8s.aws/").then_some(Self::AwsController),
             MeshDefault::of(settings).map(Self::Mesh),
         ];
         signs.into_iter().flatten().chain(Rescaler::all_in(settings).map(Self::Rescaler)).collect()
@@ -61,9 +64,10 @@ impl Cluster<'_> {
             _ if Purpose::of(source) >= Purpose::Aside => {}
             Sign::BudgetMaker => owner.budget_maker = first(owner.budget_maker.take()),
             _ if Purpose::of(source) == Purpose::Lesson => {}
-            Sign::AutoMode => owner.has_auto_mode = true,
+            Sign::AutoMode => owner.is_auto_mode = owner.is_auto_mode.or(Some(true)),
+            Sign::AwsController => owner.is_auto_mode = Some(false),
             Sign::Mesh(default) => owner.mesh = owner.mesh.into_iter().chain([*default]).min(),
-            Sign::Rescaler(rescaler) => Arc::make_mut(&mut owner.rescaled).add(rescaler),
+            Sign::Rescaler(rescaler) => Arc::make_mut(&mut owner.rescalers).push(rescaler.clone()),
         }
     }
 }
@@ -83,11 +87,11 @@ fn slices_gpus(text: &str) -> bool {
     KEY.find_iter(text.as_bytes()).any(is_key)
 }
 
+/// Whether an IngressClass or a Service asks for the controller of a domain.
 /// Source: <https://docs.aws.amazon.com/eks/latest/userguide/auto-configure-nlb.html>, and `auto-configure-alb.html` there.
-fn names_auto_mode(text: &str) -> bool {
-    text.contains("eks.amazonaws.com/")
-        && (values_of("controller", text).any(|it| it == "eks.amazonaws.com/alb")
-            || values_of("loadBalancerClass", text).any(|it| it == "eks.amazonaws.com/nlb"))
+fn names_class(text: &str, domain: &str) -> bool {
+    text.contains(domain)
+        && values_of("controller", text).chain(values_of("loadBalancerClass", text)).any(|it| it.contains(domain))
 }
 
 /// The words behind a key, however deep it is and in whichever style, but not in comments other than ytt's code.

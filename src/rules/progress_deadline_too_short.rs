@@ -41,7 +41,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         let repair = Repair::safe(&help).risky_if(enough > HOUR || !is_expected && deadline.place.is_some());
         let repair = workload.set_in_spec(repair, "progressDeadlineSeconds", enough);
         // A probe that waits for hours is meant never to give up, but a rollout should.
-        finding = if is_expected || needs <= HOUR {
+        finding = if start.by_readiness || start.at_least > HOUR || needs <= HOUR {
             finding.help(help).repair(repair)
         } else {
             finding.help("set `progressDeadlineSeconds` to twice the time that a start really takes")

@@ -44,6 +44,9 @@ fn replicas_that_another_program_writes_are_unknown() {
     ] {
         assert_silenced("single-replica", "", settings, ("tide", "ebb"));
         assert_silenced("single-replica", "", settings, ("replicas", "minReadySeconds"));
+        if settings.contains("replicas: 3") {
+            assert_silenced("single-replica", "", settings, ("replicas: 3", "replicas: 1"));
+        }
     }
 }
 
@@ -53,7 +56,11 @@ fn kapp_leaves_the_number_of_an_autoscaler() {
                       spec: {maxReplicas: 5, scaleTargetRef: {apiVersion: apps/v1, kind: Deployment, name: tide}}\n";
     let settings = "apiVersion: kapp.k14s.io/v1alpha1\nkind: Config\nrebaseRules:\n- path: [spec, replicas]\n  type: copy\n  \
                     sources: [existing, new]\n  resourceMatchers: [{allMatcher: {}}]\n";
-    for change in [("existing, new", "new, existing"), ("allMatcher: {}", "kindNamespaceNameMatcher: {name: ebb}")] {
+    for change in [
+        ("existing, new", "new, existing"),
+        ("allMatcher: {}", "kindNamespaceNameMatcher: {name: ebb}"),
+        ("allMatcher: {}", "apiVersionKindMatcher: {kind: MachineDeployment}"),
+    ] {
         assert_silenced("replicas-fight-autoscaler", autoscaler, settings, change);
     }
 }

@@ -149,18 +149,18 @@ impl Run<'_> {
         found.map(|diagnostic| (diagnostic.rule.id, diagnostic.object, diagnostic.container)).collect()
     }
 
-    /// Whether a selector of its rendering only finds pods because the release is taken to be called as the chart.
-    pub(super) fn leans_on_name(&self, text: &str) -> Result<bool, Refusal> {
+    /// How many selectors of its rendering only find pods because the release is taken to be called as the chart.
+    pub(super) fn leaning_on_name(&self, text: &str) -> Result<usize, Refusal> {
         if self.given.release.is_some() {
-            return Ok(false);
+            return Ok(0);
         }
         let given = Given { release: Some(helm::RELEASE.to_owned()), ..self.given.clone() };
         let renamed = match (Run { given: &given, config: self.config.clone(), ..*self }).plain() {
             // Some charts insist on their name.
-            Err(Refusal::Said(_)) => return Ok(false),
+            Err(Refusal::Said(_)) => return Ok(0),
             rendered => rendered?,
         };
-        Ok(lint::idle_selectors(&renamed) > lint::idle_selectors(text))
+        Ok(lint::idle_selectors(&renamed).saturating_sub(lint::idle_selectors(text)))
     }
 
     fn template(

@@ -55,7 +55,7 @@ impl Cluster<'_> {
             _ => {}
         }
         let is_open = self.replicas_are_patched(workload)
-            || self.owner.rescaled.writes(workload.object)
+            || self.is_rescaled_on_apply(workload)
             // It has none until somebody scales it, and keeps that number.
             || workload.needs_replicas() && workload.replicas.is_absent();
         let declared = if is_open { None } else { workload.replicas.or(DEFAULT_REPLICAS) };

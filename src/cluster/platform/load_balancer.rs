@@ -118,7 +118,7 @@ impl Cluster<'_> {
         match target.object.group() {
             "eks.amazonaws.com" => true,
             "elbv2.k8s.aws" => false,
-            _ => self.owner.has_auto_mode,
+            _ => self.owner.is_auto_mode == Some(true),
         }
     }
 

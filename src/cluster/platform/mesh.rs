@@ -56,7 +56,17 @@ impl MeshDefault {
     /// What `defaultConfig` says in an `IstioOperator`, the values of istiod's chart, or its ConfigMap.
     pub(in crate::cluster) fn of(text: &str) -> Option<Self> {
         const KEY: &str = "defaultConfig:";
-        let (before, behind) = text.contains(KEY).then(|| text.split_once(KEY))??;
+        let written = || {
+            text.match_indices(KEY)
+                .filter_map(|(at, _)| Self::between(text.get(..at)?, text.get(at + KEY.len()..)?))
+                .min()
+        };
+        let installs = || text.contains("\nkind: IstioOperator") && !text.contains("profile: empty");
+        text.contains(KEY).then(written).flatten().or_else(|| installs().then_some(Self::Drains(ISTIO_DRAIN)))
+    }
+
+    /// What is below the key between two texts.
+    fn between(before: &str, behind: &str) -> Option<Self> {
         let column = before.rsplit('\n').next().filter(|line| !line.contains('#'))?.len();
         let mut lines = behind.split_inclusive('\n');
         let is_inside =
@@ -197,7 +207,8 @@ impl Cluster<'_> {
     pub(in crate::cluster) fn usual_istio_drain(&self) -> Option<Duration> {
         match self.owner.mesh {
             None => Some(ISTIO_DRAIN),
-            Some(MeshDefault::Drains(time)) => Some(time),
+            // Less is mostly for a cluster on which tests are to end soon.
+            Some(MeshDefault::Drains(time)) => Some(time.max(ISTIO_DRAIN)),
             Some(MeshDefault::Waits) => None,
         }
     }
@@ -233,7 +244,9 @@ impl Cluster<'_> {
             let config: serde_yaml::Value = serde_yaml::from_str(label.value.known()?).ok()?;
             let metadata = config.get("proxyMetadata");
             let waits = metadata.and_then(|metadata| metadata.get("EXIT_ON_ZERO_ACTIVE_CONNECTIONS"));
-            let waits = waits.is_some_and(|waits| waits.as_bool() == Some(true) || waits.as_str() == Some("true"));
+            let waits = waits.map_or(self.owner.mesh == Some(MeshDefault::Waits), |waits| {
+                waits.as_bool() == Some(true) || waits.as_str() == Some("true")
+            });
             let drain = config.get("terminationDrainDuration");
             if waits {
                 return None;

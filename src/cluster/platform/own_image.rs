@@ -154,9 +154,9 @@ impl Cluster<'_> {
         let titles: Vec<&str> = recipes.iter().map(|(_, title)| *title).collect();
         let is_part = |title: &str| image.name.strip_suffix(title).is_some_and(|rest| rest.ends_with(['-', '_']));
         let is_alike = is_called_like(&image, &repository, &titles);
-        let mut parts = recipes.iter().filter(|(_, title)| is_part(title)).peekable();
-        if parts.peek().is_some() && (is_alike || !is_foreign(&image)) {
-            return parts.all(|(path, _)| ends_bare(path));
+        let part = titles.iter().filter(|title| is_part(title)).max_by_key(|title| title.len());
+        if let Some(part) = part.filter(|_| is_alike || !is_foreign(&image)) {
+            return recipes.iter().filter(|(_, title)| title == part).all(|(path, _)| ends_bare(path));
         }
         !recipes.is_empty() && is_alike && recipes.iter().all(|(path, _)| ends_bare(path))
     }

@@ -34,7 +34,7 @@ impl Cluster<'_> {
             };
             self.objects().any(|it| is_there(it) && it.span != object.span)
         };
-        let (own, other) = workload.object.namespace().zip(to.namespace())?;
+        let (own, other) = workload.object.namespace().zip(to.namespace().filter(|it| *it != "default"))?;
         (!has_company(workload.object) && has_company(to)).then(|| {
             format!(
                 "if `{own}` is a slip, set `namespace: {other}` in {}; else set `namespace: {own}` here",

@@ -40,7 +40,9 @@ pub fn only_has_extras(template: &str) -> bool {
 fn only_has(template: &str, is_it: impl Fn(&str) -> bool) -> bool {
     let mut kinds = template.lines().filter_map(|line| line.strip_prefix("kind:")).peekable();
     let is_for_others = template.contains("define \"") || template.contains(" set ");
-    kinds.peek().is_some() && kinds.all(|kind| is_it(kind.trim_end())) && !is_for_others
+    kinds.peek().is_some()
+        && kinds.all(|kind| is_it(kind.split('#').next().unwrap_or(kind).trim_end().trim_end_matches(['"', '\''])))
+        && !is_for_others
 }
 
 #[cfg(test)]

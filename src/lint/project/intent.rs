@@ -40,7 +40,9 @@ pub(super) fn settle<'f>(diagnostics: &mut [Diagnostic], file: impl Fn(SourceId)
                 file(place.source).and_then(reason).or_else(in_values)
             }
             "grace-period-not-positive" => {
-                let says_so = |text: &str| has_any(text, DEAF) && !has_any(text, &[" if ", " when "]);
+                let says_so = |text: &str| {
+                    has_any(text, DEAF) && !has_any(text, &[" if ", " until ", " when ", "forever", "hook", "prestop"])
+                };
                 keys.chain([&place]).find_map(|at| reason_at(file(at.source)?, *at, &says_so))
             }
             "hair-trigger-probe" => {

@@ -70,20 +70,25 @@ fn mind_pull(diagnostic: &mut Diagnostic, repositories: &Repositories, files: &[
     };
     if let Some(script) = repositories.script_where(file.source.location(), unpacks_it) {
         diagnostic.drop_repair();
-        let reason = format!("; by values of your own, or at its makers: `{script}` fetches this chart anew");
+        let reason = format!("; `{script}` fetches this chart anew, so change it by values of your own");
         diagnostic.finding.help.iter_mut().for_each(|help| help.push_str(&reason));
     }
 }
 
 /// The folder that such a command writes. Where a variable names the chart, only one that is called after what others make.
 fn unpacked_by(line: &str) -> Option<String> {
-    let (_, call) = line.contains("--untar").then(|| line.split_once("helm pull "))??;
-    let words = || call.split([' ', '=', '"']).filter(|word| !word.is_empty());
-    let folder = words().skip_while(|word| !["-d", "--destination", "--untardir"].contains(word)).nth(1)?;
-    let chart = words().find(|word| *word != folder && word.contains('/') && !word.starts_with("http"));
+    let line = Some(line).filter(|line| line.contains("--untar"))?;
+    let (before, call) = line.split_once("helm pull ").or_else(|| line.split_once("helm fetch "))?;
+    let words = || call.split([' ', '=', '"', '\'']).filter(|word| !word.is_empty());
+    let named = words().skip_while(|word| !["-d", "--destination", "--untardir"].contains(word)).nth(1).unwrap_or(".");
+    let from = before.split([' ', '\t', '@', ';']).skip_while(|word| *word != "cd").nth(1).unwrap_or(".");
+    let folder = Some(format!("{from}/{named}")).filter(|_| !from.starts_with('/') && !named.starts_with('/'))?;
+    let first = words().next().filter(|word| !word.starts_with('-'));
+    let chart =
+        first.or_else(|| words().find(|word| *word != named && word.contains('/') && !word.starts_with("http")));
     match chart.and_then(|chart| chart.rsplit('/').next()).filter(|name| !name.contains('$')) {
         Some(name) => Some(format!("{folder}/{name}")),
-        None => folder.contains("external").then(|| folder.to_owned()),
+        None => folder.contains("external").then_some(folder),
     }
 }
 

@@ -127,10 +127,18 @@ impl Workshop<'_> {
                 differs
                     .retain(|one| !noise.iter().any(|other| (&other.object, &other.path) == (&one.object, &one.path)));
             }
+            let leans_on_name = || -> Result<bool, Refusal> {
+                let leaning = now.leaning_on_name(&text)?;
+                Ok(leaning > 0 && leaning > self.run(*run, &self.plan.texts)?.leaning_on_name(&before.text)?)
+            };
             let is_right = differs.iter().all(is_meant)
                 && now.found(&text).is_subset(&before.found)
                 && repeated_keys(&text) <= before.repeated_keys
-                && !(differs.iter().any(may_select) && now.leans_on_name(&text)?);
+                && !(differs.iter().any(brings_minimum)
+                    && now.given.all_files().next().is_none()
+                    && now.given.order.is_none()
+                    && self.is_published(&now.layout.folder))
+                && !(differs.iter().any(may_select) && leans_on_name()?);
             Ok((*run, is_right, differs))
         };
         let rendered: Result<Vec<(usize, bool, Vec<Difference>)>, Refusal> = before.par_iter().map(render).collect();
@@ -202,8 +210,13 @@ fn suits_all(difference: &Difference, Before { text, fragile, .. }: &Before) -> 
     }
 }
 
+/// Whether it is a new budget that blocks for a stranger who runs fewer pods.
+fn brings_minimum(difference: &Difference) -> bool {
+    difference.path.is_empty() && difference.value.as_ref().is_some_and(|it| it.pointer("/spec/minAvailable").is_some())
+}
+
 fn may_select(difference: &Difference) -> bool {
-    difference.is_new_object() || difference.path.get(1).is_some_and(|field| field == "selector")
+    difference.path.is_empty() || difference.path.get(1).is_some_and(|field| field == "selector")
 }
 
 fn is_same_object(one: &Difference, meant: &Difference) -> bool {

@@ -1,6 +1,5 @@
 //! What a fix meets with values that were not rendered: those of a chart's users, and switches that are off here.
 
-use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
@@ -76,14 +75,9 @@ impl Workshop<'_> {
     }
 
     /// Helm merges values: who sets `minAvailable`, a hook or `maxSurge: 0` would get what the API server refuses. And for a
-    /// volume that they add, the old pod may have to go first. With fewer pods, a new budget's minimum blocks.
+    /// volume that they add, the old pod may have to go first.
     fn meets_values_of_users(&self, edit: &Edit, diagnostic: &Diagnostic) -> bool {
-        let keeps_some = || {
-            self.sources.get(edit.span.source).is_some_and(|values| has_minimum(&values.text))
-                || self.templates().any(|text| has_minimum(&text))
-        };
         OF_STRATEGIES.contains(&diagnostic.rule.id)
-            || diagnostic.rule.id == "missing-pdb" && keeps_some()
             || self
                 .replaced_in_values(edit)
                 .is_some_and(|old| old.contains("minAvailable") || edit.text.contains("preStop"))
@@ -103,16 +97,12 @@ impl Workshop<'_> {
         };
         let range = document_at(&template.text, place.start);
         let object = template.text.get(range.start as usize..range.end as usize).unwrap_or("");
-        object.lines().any(|line| line.trim() == "type: Recreate")
-            || self.replaced_in_values(edit).is_some()
-                && self.templates().any(|text| keys_before_own_hooks(&text).any(|key| object.contains(key)))
-    }
-
-    /// The texts of the templates that are rendered.
-    fn templates(&self) -> impl Iterator<Item = Cow<'_, str>> {
         let runs = self.runs.iter().filter_map(|run| self.plan.runs.get(*run));
         let files: BTreeSet<_> = runs.flat_map(|run| &run.layout.templates).collect();
-        files.into_iter().filter_map(|file| self.plan.texts.read(file).ok())
+        let mut templates = files.into_iter().filter_map(|file| self.plan.texts.read(file).ok());
+        object.lines().any(|line| line.trim() == "type: Recreate")
+            || self.replaced_in_values(edit).is_some()
+                && templates.any(|text| keys_before_own_hooks(&text).any(|key| object.contains(key)))
     }
 
     /// Whether an edit reaches all who install a chart that is published.
@@ -134,12 +124,6 @@ impl Workshop<'_> {
         let has_it = |folder: &&Path| file == folder.join("values.yaml") || file.starts_with(folder.join("templates"));
         file.ancestors().find(has_it).filter(|folder| self.plan.texts.read(&folder.join(CHART)).is_ok())
     }
-}
-
-/// Whether values or a template have a number for `minAvailable`.
-fn has_minimum(text: &str) -> bool {
-    let mut entries = text.lines().filter_map(|line| line.split('#').next()?.split_once("minAvailable:"));
-    entries.any(|(_, value)| value.contains(|digit| ('1'..='9').contains(&digit)))
 }
 
 /// Whether values have a grace period below the default.
