@@ -4,10 +4,9 @@ use std::sync::{Arc, LazyLock};
 
 use memchr::memmem::Finder;
 
-use super::platform::budgets::makes_budgets;
 use super::platform::mesh::MeshDefault;
 use super::platform::rescalers::Rescaler;
-use super::{Cluster, Purpose};
+use super::{Cluster, Purpose, makes_budgets};
 use crate::model::Object;
 use crate::source::Source;
 

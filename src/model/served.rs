@@ -99,7 +99,7 @@ pub const NEWER: &str = "take this file from a newer release of what it came wit
 
 /// What takes the place of a PodSecurityPolicy. To enforce a level at once may refuse all new pods.
 const NO_POLICY: &str = "remove it, and label the Namespace with `pod-security.kubernetes.io/warn: baseline`; `enforce` \
-                         that level once nothing warns";
+                         that level once nothing warns, unless it has a stricter one";
 
 /// How a definition of today differs. Unlike before, what its schema does not name is dropped from each object.
 const NEW_DEFINITION: &str = "generate it again for `apiextensions.k8s.io/v1`, where each of `versions` has its own `schema`, \

@@ -1216,3 +1216,16 @@ fn no_sleep_is_run_in_a_part_that_is_built_without_one() {
         assert_eq!(diff.contains("sleep"), is_fixed, "{part}");
     }
 }
+
+#[test]
+fn a_heading_may_say_that_its_file_is_out_of_use() {
+    for (heading, severity) in [
+        ("This file is kept for reference.", "info"),
+        ("This file is no longer applied by hand.", "error"),
+        ("The old amount is kept for reference.", "error"),
+    ] {
+        let budget = format!("# {heading}\n{BLOCKING}");
+        let files = [("web.yaml", &*deployment("          image: example/tide:1")), ("pdb.yaml", &budget)];
+        assert_eq!(first_finding("pdb-blocks-eviction", &files)["severity"], severity, "{heading}");
+    }
+}

@@ -107,7 +107,9 @@ impl Merge<'_> {
                             problem,
                             format!("did you mean `{near}`? Its selector cannot be changed once it exists"),
                         ),
-                        None => help(problem, format!("did you mean `{near}`?")),
+                        None => {
+                            help(problem, other_name(near, if let Patch::Merge(pieces) = patch { pieces } else { &[] }))
+                        }
                     }
                 }
                 (None, None) if is_missing() => {
@@ -119,6 +121,23 @@ impl Merge<'_> {
                 }
             },
         });
+    }
+}
+
+/// Proposes a name for the pieces of a patch. Those with lists that are not merged may as well be objects of their own.
+pub(super) fn other_name(near: &str, pieces: &[Node<'_>]) -> String {
+    const UNMERGED: &[&str] = &["ClusterRole", "ClusterRoleBinding", "Ingress", "NetworkPolicy", "Role", "RoleBinding"];
+    let replaces = |piece: &&Node<'_>| {
+        format::text(piece, "apiVersion").is_some_and(|version| is_custom(group_of(version)))
+            || format::text(piece, "kind").is_some_and(|kind| UNMERGED.contains(&kind) || kind.ends_with("Route"))
+    };
+    let mut fields = pieces.iter().filter(replaces).flat_map(|piece| piece.get("spec").unwrap_or(piece).entries());
+    match fields.find(|field| !field.value.items().is_empty()) {
+        Some(list) => format!(
+            "did you mean `{near}`? The patch would replace all of its `{}`; an object of its own belongs in `resources`",
+            &*list.key
+        ),
+        None => format!("did you mean `{near}`?"),
     }
 }
 

@@ -3,7 +3,7 @@
 use super::format::{self, field, help, is_on, refused};
 use super::lists::{Items, type_of};
 use super::merge::{Directive, Merge, deletes};
-use super::misses::{of_other_kind, of_same_makers};
+use super::misses::{of_other_kind, of_same_makers, other_name};
 use super::object::{self, Object};
 use super::operations;
 use super::read::{Documents, HEAD};
@@ -265,7 +265,7 @@ fn meant_by(objects: &[Object<'_>], patch: &Node<'_>, is_open: bool) -> Result<u
                         let step = format!("write `apiVersion: {version}` and `kind: {kind}`, with that kind's fields");
                         help(Problem { related, ..problem }, step)
                     }
-                    (None, Some(near)) => help(problem, format!("did you mean `{near}`?")),
+                    (None, Some(near)) => help(problem, other_name(near, std::slice::from_ref(patch))),
                     (None, None) if objects.iter().any(|it| may_release(it, kind, name)) => help(problem, OF_A_RELEASE),
                     (None, None) => without_object(problem, of_same_makers(objects, version, kind, name)),
                 },

@@ -1,5 +1,5 @@
 //! Manifests that nobody applies as they are: a program reads them, and fills them in first, they are for Podman,
-//! secrets were cut from them, or the README beside them calls them a thing of the past.
+//! secrets were cut from them, or their heading or the README beside them calls them a thing of the past.
 
 use std::collections::BTreeMap;
 
@@ -46,6 +46,8 @@ pub(super) fn settle(diagnostics: &mut [Diagnostic], repositories: &Repositories
             format!("; `{CUT_OUT}` says that this is a copy from which something was cut")
         } else if diagnostic.built.is_some() {
             continue;
+        } else if is_shelved(&file.source.text) {
+            "; its heading says that this file is not applied".to_owned()
         } else if let Some(program) = is_of_form.then(filler).flatten() {
             format!("; `{program}` reads this file, and changes it first")
         } else if let Some(player) = players.entry(location).or_insert_with(player) {
@@ -115,6 +117,17 @@ fn is_past(source: &Source, repositories: &Repositories) -> bool {
         text.trim_start().lines().next().filter(|line| line.starts_with('#')).unwrap_or("").to_ascii_lowercase();
     let mut words = title.split(|it: char| !it.is_alphanumeric()).filter(|it| !it.is_empty() && !ABOUT.contains(it));
     words.next().is_some_and(|word| OVER.contains(&word)) && words.next().is_none()
+}
+
+/// Whether the comment that a file begins with says that it is out of use.
+fn is_shelved(text: &str) -> bool {
+    const OPENING: usize = 10;
+    const SAYS: &[&str] = &["kept for reference", "no longer applied", "no longer deployed", "not currently applied"];
+    let heading = text.lines().take(OPENING).take_while(|line| line.starts_with('#')).map(str::to_ascii_lowercase);
+    heading.into_iter().any(|line| {
+        let rest = line.split_once("this file is ").or_else(|| line.split_once("this manifest is "));
+        rest.is_some_and(|(_, rest)| SAYS.iter().any(|it| rest.starts_with(it)) && !rest.contains(" by "))
+    })
 }
 
 /// The script that may fill in the `${NAME}` that a finding is about. A kustomization is read before what it builds.
