@@ -27,7 +27,7 @@ pub(crate) enum Sign {
     AutoMode,
     /// The AWS Load Balancer Controller does.
     AwsController,
-    /// Istio's proxies stop in another way than by default.
+    /// Istio is installed, and its proxies stop in this way.
     Mesh(MeshDefault),
     /// A program that applies manifests decides about their replicas.
     Rescaler(Rescaler),

@@ -66,12 +66,13 @@ fn has_setter(change: &Change, file: &File) -> Option<bool> {
     let text = file.whole_text().filter(|_| at.base.source == file.id)?;
     let (inside, behind) =
         text.get(at.base.start as usize..)?.split_at_checked((at.base.end - at.base.start) as usize)?;
-    let key = at.path.last()?;
-    let is_set = |(at, _)| {
-        let rest = inside.get(at + key.len()..).unwrap_or("");
+    let names_setter = |rest: &str| {
         // The comment of the last line is no part of the mapping.
-        let comment = rest.split_once('\n').map_or_else(|| behind.lines().next().unwrap_or(""), |(line, _)| line);
-        rest.starts_with(':') && SETTERS.iter().any(|setter| comment.contains(setter))
+        let line = rest.split_once('\n').map_or_else(|| behind.lines().next().unwrap_or(""), |(line, _)| line);
+        SETTERS.iter().any(|setter| line.contains(setter))
     };
+    let Some(key) = at.path.last() else { return Some(names_setter(inside)) };
+    let is_set =
+        |(at, _)| inside.get(at + key.len()..).is_some_and(|rest: &str| rest.starts_with(':') && names_setter(rest));
     Some(inside.match_indices(key.as_str()).any(is_set))
 }

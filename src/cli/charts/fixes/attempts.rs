@@ -131,13 +131,15 @@ impl Workshop<'_> {
                 let leaning = now.leaning_on_name(&text)?;
                 Ok(leaning > 0 && leaning > self.run(*run, &self.plan.texts)?.leaning_on_name(&before.text)?)
             };
+            let is_as_published = || {
+                now.given.all_files().next().is_none()
+                    && now.given.order.is_none()
+                    && self.is_published(&now.layout.folder)
+            };
             let is_right = differs.iter().all(is_meant)
                 && now.found(&text).is_subset(&before.found)
                 && repeated_keys(&text) <= before.repeated_keys
-                && !(differs.iter().any(brings_minimum)
-                    && now.given.all_files().next().is_none()
-                    && now.given.order.is_none()
-                    && self.is_published(&now.layout.folder))
+                && !(differs.iter().any(brings_minimum) && is_as_published())
                 && !(differs.iter().any(may_select) && leans_on_name()?);
             Ok((*run, is_right, differs))
         };
@@ -212,7 +214,8 @@ fn suits_all(difference: &Difference, Before { text, fragile, .. }: &Before) -> 
 
 /// Whether it is a new budget that blocks for a stranger who runs fewer pods.
 fn brings_minimum(difference: &Difference) -> bool {
-    difference.path.is_empty() && difference.value.as_ref().is_some_and(|it| it.pointer("/spec/minAvailable").is_some())
+    difference.path.is_empty()
+        && difference.value.as_ref().and_then(|it| it.pointer("/spec/minAvailable")).is_some_and(|it| !it.is_null())
 }
 
 fn may_select(difference: &Difference) -> bool {
