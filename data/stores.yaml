@@ -124,6 +124,7 @@
 
 - name: Elasticsearch
   images: [elasticsearch]
+  made_by: [elasticsearch/elasticsearch]
   roles: node.roles
   without: ["node.roles=[]", "node.master=false node.data=false", "ELASTICSEARCH_IS_DEDICATED_NODE=yes ELASTICSEARCH_NODE_ROLES="]
   servers: [elasticsearch]
@@ -134,6 +135,7 @@
 
 - name: OpenSearch
   images: [opensearch]
+  made_by: [opensearchproject/opensearch]
   roles: node.roles
   without: ["node.roles=[]", "node.master=false node.data=false"]
   servers: [opensearch]
@@ -199,6 +201,7 @@
 
 - name: Jenkins
   images: [jenkins]
+  made_by: [jenkins/jenkins]
   servers: [jenkins.sh, jenkins.war]
   folders: [/var/jenkins_home, /bitnami/jenkins]
   variables: [JENKINS_HOME]

@@ -38,6 +38,7 @@ pub use numbers::spread::{Uncounted, Unspread};
 pub use numbers::stop_time::StopTime;
 pub use numbers::surge::{HeldClaim, Topology};
 pub use numbers::twice::{Need, Obstacle, Twice};
+pub(crate) use platform::alone::BY_COMMENT;
 pub(crate) use platform::beside::Beside;
 pub use platform::beside::{Command, Repositories, Repository, TooOld, is_dockerfile, is_script};
 pub(crate) use platform::budgets::makes_budgets;
@@ -126,8 +127,8 @@ pub struct Cluster<'o> {
     is_only_added_to: bool,
     /// The workloads whose number of replicas an apply leaves as it is.
     left_scales: HashSet<u32>,
-    /// Those that a comment wants to have one pod, in the files that they were built from.
-    said_sole: HashSet<u32>,
+    /// Those that are to have one pod by the files that they were built from, and why.
+    said_sole: HashMap<u32, &'static str>,
     /// Those that were built from a file of their makers.
     of_others: HashSet<u32>,
     /// What the files are for.
@@ -377,7 +378,7 @@ impl<'o> Cluster<'o> {
             left_scales: HashSet::default(),
             is_open: false,
             is_only_added_to: false,
-            said_sole: HashSet::default(),
+            said_sole: HashMap::default(),
             of_others: HashSet::default(),
         }
     }
@@ -409,11 +410,11 @@ impl<'o> Cluster<'o> {
         self.left_scales = workloads.filter(is_left).collect();
     }
 
-    /// Says which of the places of `replicas: 1` were built from one with a comment that forbids more.
-    pub(crate) fn hear_comments(&mut self, forbids_more: impl Fn(Span) -> bool) {
-        let is_said =
-            |it: &WorkloadRef<'_>| it.replicas.set().is_some_and(|set| set.value == 1 && forbids_more(set.place()));
-        self.said_sole = self.all_workloads().filter(is_said).map(|workload| workload.id).collect();
+    /// Says which of the places of `replicas: 1` were built from one where more is forbidden, and by whom.
+    pub(crate) fn hear_of_sole(&mut self, forbids_more: impl Fn(Span) -> Option<&'static str>) {
+        let said =
+            |it: WorkloadRef<'_>| Some((it.id, forbids_more(it.replicas.set().filter(|set| set.value == 1)?.place())?));
+        self.said_sole = self.all_workloads().filter_map(said).collect();
     }
 
     /// Whether an object comes from a template of a chart, rendered or as it is written.

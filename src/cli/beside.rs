@@ -62,7 +62,10 @@ pub(super) fn repositories(mut files: Vec<PathBuf>) -> Repositories {
         .with_tellers_of_one_node(move |manifest| one_node_above(Path::new(manifest).parent()?))
         .with_given_up(move |manifest| Path::new(manifest).parent().is_some_and(&is_given_up))
         .with_old_clusters(old_clusters(makers));
-    repositories.with_fillers(|manifest| programs::filler_of(Path::new(manifest))).with_listeners(listens)
+    let code_in = once_a_path(programs::code_in);
+    repositories
+        .with_fillers(move |manifest| programs::filler_of(Path::new(manifest), &code_in))
+        .with_listeners(listens)
 }
 
 /// Who tells what is too old in a cluster that one of some files makes, in the repository of a manifest, or that its chart

@@ -3,7 +3,7 @@
 //! Nobody looks at them before an answer depends on it: a manifest has a mistake that its author would have noticed, or a
 //! container may stop too early.
 
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 use super::beside::{read, read_up_to};
 use super::paths::slashes;
@@ -54,18 +54,23 @@ const CHANGES: &[&str] = &[
 const LINES: usize = 3;
 
 /// The program right beside a manifest, or one folder above, that reads it and changes it; as seen from the manifest.
-pub(super) fn filler_of(manifest: &Path) -> Option<String> {
+pub(super) fn filler_of(manifest: &Path, code_in: impl Fn(&Path) -> Vec<PathBuf>) -> Option<String> {
     let folder = manifest.parent()?;
     let name = manifest.file_name()?.to_str()?;
     let inner = format!("{}/{name}", folder.file_name().unwrap_or_default().to_string_lossy());
     let above = folder.parent().map(|above| (above, inner.as_str(), "../"));
     [Some((folder, name, "")), above].into_iter().flatten().find_map(|(folder, path, way)| {
-        let files = std::fs::read_dir(folder).ok()?.flatten().map(|file| file.path());
-        let mut code: Vec<_> = files.filter(|file| is_program(&slashes(file))).collect();
-        code.sort();
-        let found = code.into_iter().find(|file| read(file).is_some_and(|text| fills_in(&text, path)))?;
+        let found = code_in(folder).into_iter().find(|file| read(file).is_some_and(|text| fills_in(&text, path)))?;
         Some(format!("{way}{}", found.file_name()?.to_string_lossy()))
     })
+}
+
+/// The programs right in a folder, by their names.
+pub(super) fn code_in(folder: &Path) -> Vec<PathBuf> {
+    let files = std::fs::read_dir(folder).into_iter().flatten().flatten().map(|file| file.path());
+    let mut code: Vec<_> = files.filter(|file| is_program(&slashes(file))).collect();
+    code.sort();
+    code
 }
 
 /// Folders without the source code of what runs. Those that begin with a dot have none either.
@@ -227,9 +232,9 @@ mod tests {
         let at = |path: &str| folder.path().join(path);
         fs::create_dir(at("manifests")).unwrap();
         fs::write(at("jobs.test.js"), format!("{JOB}job.spec.timeZone = zone;\n")).unwrap();
-        assert_eq!(filler_of(&at("manifests/job.yaml")), None);
+        assert_eq!(filler_of(&at("manifests/job.yaml"), code_in), None);
         fs::write(at("jobs.js"), format!("{JOB}job.spec.timeZone = zone;\n")).unwrap();
-        assert_eq!(filler_of(&at("manifests/job.yaml")).as_deref(), Some("../jobs.js"));
-        assert_eq!(filler_of(&at("manifests/web.yaml")), None);
+        assert_eq!(filler_of(&at("manifests/job.yaml"), code_in).as_deref(), Some("../jobs.js"));
+        assert_eq!(filler_of(&at("manifests/web.yaml"), code_in), None);
     }
 }

@@ -7,6 +7,7 @@ pub(super) mod evidence;
 mod fellows;
 mod fitting;
 mod help;
+mod keys;
 mod merge;
 mod released;
 mod several;
@@ -190,7 +191,7 @@ impl Project<'_> {
             });
         }
         let carriers: Vec<Carrier<'_>> = alike.iter().map(|world| Carrier::new(self, world)).collect();
-        project.cluster.hear_comments(|place| carriers.iter().any(|carrier| carrier.forbids_more(place)));
+        project.cluster.hear_of_sole(|place| carriers.iter().find_map(|carrier| carrier.forbids_more(place)));
         project
             .cluster
             .hear_origins(|place| self.file(first.origin(place).source).map_or("", |it| it.source.within_project()));

@@ -444,7 +444,8 @@ impl File {
         if self.is_silent() {
             return;
         }
-        let is_called_so = [".gen.yaml", ".generated.yaml"].iter().any(|end| self.source.path.ends_with(end));
+        let is_called_so = [".gen.yaml", ".generated.yaml"].iter().any(|end| self.source.path.ends_with(end))
+            || self.source.within_project().rsplit('/').skip(1).any(|folder| folder == "generated");
         self.is_generated = is_called_so
             || origin::forbids_changes(text)
             || origin::is_downloaded(text)

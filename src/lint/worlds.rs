@@ -36,7 +36,7 @@ use crate::source::{SourceId, Sources};
 use appliers::Applier;
 use around::Surroundings;
 use charts::Charts;
-use paths::folder_of;
+use paths::{folder_of, up_from};
 use pattern::Pattern;
 use world::World;
 
@@ -204,7 +204,7 @@ impl Worlds {
 
     /// Whether somebody else applies a folder than Flux, which is told of others.
     pub(super) fn is_beside_flux(&self, world: &World) -> bool {
-        let is_below = |folder: &str| leftover::up_from(folder).any(|top| self.by_flux.contains(top));
+        let is_below = |folder: &str| up_from(folder).any(|top| self.by_flux.contains(top));
         !self.by_flux.is_empty() && world.folder.as_deref().is_some_and(|folder| !is_below(folder))
     }
 
@@ -231,7 +231,7 @@ impl Worlds {
 
     /// The folders without a kustomization from which Flux comes to the plain files of one.
     pub(super) fn listed_by_flux<'p>(&self, folder: &'p str) -> impl Iterator<Item = &'p str> {
-        let plain = leftover::up_from(folder).take_while(|it| !self.recipes.contains_key(*it));
+        let plain = up_from(folder).take_while(|it| !self.recipes.contains_key(*it));
         plain.filter(|it| self.by_flux.contains(*it))
     }
 

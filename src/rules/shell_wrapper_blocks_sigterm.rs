@@ -87,15 +87,15 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
             None => advice,
         };
         let mut finding = finding.help(advice).repair(repair).about(container.subject());
-        // That shows how long a process has that is told to stop, or is not.
         let is_cut = blocked == Blocked::InPassing || process.entry.init.is_some();
-        finding.timeline = cluster.timeline(container).filter(|_| !is_cut);
+        finding.timeline = cluster.timeline_untold(container).filter(|_| !is_cut);
         out.push(finding);
     }
 }
 
 /// How the program gets the signal, and the script still does all that it did.
 fn advice(process: &Process<'_>, blocked: Blocked) -> String {
+    const BETWEEN: &str = "begin the script with `trap exit TERM` and write `& wait` behind its `sleep`";
     const TO_ALL: &str = "let a `trap` pass SIGTERM on to what runs in the background, and `wait` for its end";
     if process.is_behind_su() && process.is_last() {
         return "`su` and `runuser` leave a program 2 s after SIGTERM, so start it by `exec gosu` or `exec setpriv`"
@@ -134,12 +134,12 @@ fn advice(process: &Process<'_>, blocked: Blocked) -> String {
                 .unwrap_or_default();
             format!("let the `trap` wait as well: `{kill}; wait{told}`")
         }
-        _ if blocked == Blocked::BetweenChores => {
-            "begin the script with `trap exit TERM` and write `& wait` behind its `sleep`, or make it a CronJob"
-                .to_owned()
-        }
+        _ if blocked == Blocked::BetweenChores => format!("{BETWEEN}, or make it a CronJob"),
         _ if process.is_one_of_several_jobs() => TO_ALL.to_owned(),
         Frame::Script if process.is_beside_worker() => format!("start `{command}` with `&`, too; then {TO_ALL}"),
+        _ if process.does_chores() && process.is_piped() => {
+            format!("if `{command}` soon ends by itself, {BETWEEN}; if it does not, {}", pass_on())
+        }
         _ if has_to_stay => pass_on(),
         Frame::Loop => format!("replace the loop with `exec {command}`: the kubelet restarts what ends"),
         Frame::Branch => format!("let each branch end with `exec`, as in `exec {command}`"),

@@ -151,7 +151,7 @@ fn as_object(root: yaml::Node<'_>) -> Option<Object> {
 
 fn read(item: Item, text: &str) -> Option<Part> {
     with_root(item, text, |root| {
-        let kind = word(root, &["kind"])?;
+        let kind = root.str_at(&["kind"])?;
         let owner = || {
             let owners = root.at(&["metadata", "ownerReferences"])?;
             let is_set = |node: yaml::Node<'_>| node.value() == Value::Bool(true);
@@ -168,24 +168,17 @@ fn read(item: Item, text: &str) -> Option<Part> {
     })
 }
 
-fn word<'t>(node: yaml::Node<'t>, path: &[&str]) -> Option<&'t str> {
-    match node.at(path)?.value() {
-        Value::Str(text) => Some(text),
-        _ => None,
-    }
-}
-
 fn pod(item: Item, root: yaml::Node<'_>, owner: Option<yaml::Node<'_>>) -> Option<Part> {
-    let name = word(root, &["metadata", "name"])?.to_owned();
-    let namespace = word(root, &["metadata", "namespace"]).unwrap_or_default().to_owned();
+    let name = root.str_at(&["metadata", "name"])?.to_owned();
+    let namespace = root.str_at(&["metadata", "namespace"]).unwrap_or_default().to_owned();
     let maker = match owner {
         None => None,
         Some(owner) => {
-            let (kind, name) = (word(owner, &["kind"])?, word(owner, &["name"])?);
+            let (kind, name) = (owner.str_at(&["kind"])?, owner.str_at(&["name"])?);
             if kind == "Node" {
                 return None; // The kubelet looks after it.
             }
-            let label = |key| word(root, &["metadata", "labels", key]);
+            let label = |key| root.str_at(&["metadata", "labels", key]);
             // A ReplicaSet is named after its Deployment, or Rollout, and the hash of the template.
             let made_by = |hash: Option<&str>| Some(name.strip_suffix(hash?)?.strip_suffix('-')?.to_owned());
             let rollout = made_by(label("rollouts-pod-template-hash")).map(|name| ("Rollout", name));
@@ -198,16 +191,16 @@ fn pod(item: Item, root: yaml::Node<'_>, owner: Option<yaml::Node<'_>>) -> Optio
     let (kind, maker) = maker.unwrap_or_else(|| ("Pod".to_owned(), name.clone()));
     let is_ready = || {
         let mut conditions = root.at(&["status", "conditions"]).into_iter().flat_map(yaml::Node::items);
-        conditions.any(|one| word(one, &["type"]) == Some("Ready") && word(one, &["status"]) == Some("True"))
+        conditions.any(|one| one.str_at(&["type"]) == Some("Ready") && one.str_at(&["status"]) == Some("True"))
     };
-    let condition = match word(root, &["status", "phase"]) {
+    let condition = match root.str_at(&["status", "phase"]) {
         Some("Succeeded" | "Failed") => Condition::Finished,
         _ if root.at(&["metadata", "deletionTimestamp"]).is_some() => Condition::Ending,
         Some("Pending") => Condition::Pending,
         _ if is_ready() => Condition::Ready,
         _ => Condition::Unready,
     };
-    let node = word(root, &["spec", "nodeName"]).map(str::to_owned);
+    let node = root.str_at(&["spec", "nodeName"]).map(str::to_owned);
     Some(Part::Pod(Found { owner: (namespace, kind, maker), name, node, condition, item }, object))
 }
 
@@ -223,7 +216,7 @@ fn node(root: yaml::Node<'_>) -> Option<Node> {
         })
         .collect();
     let taint = |taint: yaml::Node<'_>| {
-        let part = |name| word(taint, &[name]).unwrap_or_default().to_owned();
+        let part = |name| taint.str_at(&[name]).unwrap_or_default().to_owned();
         Taint { key: part("key"), value: part("value"), effect: part("effect") }
     };
     let taints = root.at(&["spec", "taints"]).into_iter().flat_map(yaml::Node::items).map(taint);
@@ -247,7 +240,7 @@ fn node(root: yaml::Node<'_>) -> Option<Node> {
         room
     });
     Some(Node {
-        name: word(root, &["metadata", "name"])?.to_owned(),
+        name: root.str_at(&["metadata", "name"])?.to_owned(),
         stays: labels.iter().any(|(key, _)| CONTROL_PLANE.contains(&key.as_str())),
         labels,
         taints: taints.filter(|taint| taint.key != "node.kubernetes.io/unschedulable").collect(),

@@ -270,6 +270,19 @@ impl<'t> Node<'t> {
         path.iter().try_fold(self, |node, key| Some(node.get(key)?.value))
     }
 
+    /// The string that they lead to.
+    pub(crate) fn str_at(self, path: &[&str]) -> Option<&'t str> {
+        self.at(path)?.as_str()
+    }
+
+    /// Itself, if it is a string.
+    pub(crate) fn as_str(self) -> Option<&'t str> {
+        match self.value() {
+            Value::Str(text) => Some(text),
+            _ => None,
+        }
+    }
+
     /// The entries of a mapping, merge keys resolved, each key once, in the order of the text; none for other nodes.
     ///
     /// A merge counts where it stands: it overrides keys before it and yields to keys after it.

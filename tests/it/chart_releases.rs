@@ -360,3 +360,42 @@ fn a_switch_for_more_than_a_probe_is_not_proposed() {
         assert_eq!(report["diagnostics"][0]["help"].as_str().unwrap().contains(key), is_proposed);
     }
 }
+
+#[test]
+fn no_second_pod_is_proposed_that_the_chart_refuses() {
+    let Some((project, write)) = chart(1, false) else { return };
+    advises(&project, "single-replica", "`replicas: 2`");
+    write("charts/web/templates/check.yaml", "{{ if gt (int .Values.replicas) 1 }}{{ fail \"one pod\" }}{{ end }}\n");
+    let report = report(project.path(), &["--isolated", "--select", "single-replica"]).to_string();
+    assert!(report.contains("the chart refuses more than one pod"), "{report}");
+}
+
+#[test]
+fn a_definition_that_only_passes_values_on_is_no_place() {
+    let Some((project, write)) = chart(2, false) else { return };
+    write(
+        "charts/web/templates/web.yaml",
+        &web_with("lifecycle: {{- include \"render\" .Values.hooks | nindent 14 }}"),
+    );
+    write("charts/web/values.yaml", "pdb: {}\nhooks: {preStop: {tcpSocket: {port: 80}}}\n");
+    for (printed, file) in [(".", "web.yaml"), ("(default dict .)", "_helpers.tpl")] {
+        let definition = "{{ define \"render\" }}{{ toYaml IT }}{{ end }}\n";
+        write("charts/web/templates/_helpers.tpl", &definition.replace("IT", printed));
+        let report = report(project.path(), &["--isolated", "--select", "prestop-tcp-socket"]);
+        assert_eq!(report["diagnostics"][0]["file"], format!("charts/web/templates/{file}"));
+    }
+}
+
+#[test]
+fn help_says_what_the_values_call_a_field() {
+    let Some((project, write)) = chart(2, false) else { return };
+    write("charts/web/values.yaml", "pdb: {}\nstart: [npm, run, start]\nupdate: Recreate\n");
+    let web = web_with("command: {{ toJson .Values.start }}");
+    write("charts/web/templates/web.yaml", &web);
+    advises(&project, "package-manager-as-pid1", "`command` is `start` in the chart's values");
+    write(
+        "charts/web/templates/web.yaml",
+        &web.replace("replicas: 3", "replicas: 3\n  strategy:\n    type: {{ .Values.update }}"),
+    );
+    advises(&project, "recreate-downtime", "set `update: RollingUpdate`");
+}

@@ -108,6 +108,14 @@ impl Cluster<'_> {
         Some(Timeline { container: container.name().to_owned(), grace_period: grace, events })
     }
 
+    /// The same where a shell keeps the signal from the program.
+    pub fn timeline_untold(&self, container: ContainerRef<'_>) -> Option<Timeline> {
+        let mut timeline = self.timeline(container)?;
+        let signals = timeline.events.iter_mut().filter(|event| event.phase == Phase::StopSignal);
+        signals.for_each(|event| "the shell ignores it".clone_into(&mut event.note));
+        Some(timeline)
+    }
+
     /// The same on a node that is gone after some seconds, while the hook still runs.
     pub fn timeline_until(&self, container: ContainerRef<'_>, end: i64) -> Option<Timeline> {
         let mut timeline = self.timeline(container)?;

@@ -7,6 +7,9 @@ use crate::cluster::{Cluster, ContainerRef, WorkloadRef};
 use crate::model::{Container, EnvVar, PodTemplate, PortRef, ServicePort, Spanned, Storage, Volume};
 use crate::source::Span;
 
+/// Why a workload gets no second pod.
+pub(crate) const BY_COMMENT: &str = "a comment wants one pod only";
+
 /// Flags and variables by which controllers elect a leader, as letters alone.
 const ELECTION: &[&str] = &["leaderelect", "enableleaderelection", "leaderelection", "leaderelectionenabled"];
 /// The same for not doing so.
@@ -142,8 +145,8 @@ impl Cluster<'_> {
         };
         let said = || {
             let one = workload.replicas.set().filter(|replicas| replicas.value == 1)?;
-            (workload.is_sole || self.said_sole.contains(&workload.id))
-                .then(|| (one.place(), "a comment wants one pod only"))
+            let why = self.said_sole.get(&workload.id).copied().or(workload.is_sole.then_some(BY_COMMENT))?;
+            Some((one.place(), why))
         };
         let mapped = || {
             let mut variables = self.containers(workload).flat_map(|container| self.mapped_variables(container));

@@ -13,7 +13,7 @@ pub fn alike(document: &str, place: &Range<u32>, rendering: &Rendering) -> Optio
     let template = template_of(source_of(document)?);
     let parsed = yaml::parse(SourceId(0), document, 0..to_u32(document.len()));
     let here = parsed.trees.first()?.root();
-    let kind = text_at(here, &["kind"]);
+    let kind = here.str_at(&["kind"]);
     let documents = yaml::documents(&rendering.text).into_iter().filter_map(|range| {
         let text = rendering.text.get(range.start as usize..range.end as usize)?;
         (source_of(text).map(template_of) == Some(template)).then_some(range)
@@ -21,11 +21,11 @@ pub fn alike(document: &str, place: &Range<u32>, rendering: &Rendering) -> Optio
     let found = documents.filter_map(|range| {
         let parsed = yaml::parse(SourceId(0), &rendering.text, range);
         let there = parsed.trees.first()?.root();
-        if text_at(there, &["kind"]) != kind {
+        if there.str_at(&["kind"]) != kind {
             return None;
         }
         // The release may have another name.
-        let name = text_at(here, &["metadata", "name"]).zip(text_at(there, &["metadata", "name"]));
+        let name = here.str_at(&["metadata", "name"]).zip(there.str_at(&["metadata", "name"]));
         let in_common = name.map_or(0, |(here, there)| {
             here.bytes().rev().zip(there.bytes().rev()).take_while(|(here, there)| here == there).count()
         });
@@ -59,8 +59,8 @@ fn follow(mut here: Node<'_>, mut there: Node<'_>, place: &Range<u32>) -> (usize
             Value::Sequence => {
                 let mut items = here.items().enumerate();
                 items.find(|(_, item)| holds(item.span().start, *item)).and_then(|(index, item)| {
-                    let name = text_at(item, &["name"]);
-                    let named = there.items().find(|other| name.is_some() && text_at(*other, &["name"]) == name);
+                    let name = item.str_at(&["name"]);
+                    let named = there.items().find(|other| name.is_some() && other.str_at(&["name"]) == name);
                     let other = named.or_else(|| there.items().nth(index))?;
                     Some((item, other, range_of(other), item.span().start))
                 })
@@ -80,13 +80,6 @@ fn follow(mut here: Node<'_>, mut there: Node<'_>, place: &Range<u32>) -> (usize
 fn range_of(node: Node<'_>) -> Range<u32> {
     let span = node.text_span();
     span.start..span.end
-}
-
-fn text_at<'t>(node: Node<'t>, path: &[&str]) -> Option<&'t str> {
-    match node.at(path)?.value() {
-        Value::Str(text) => Some(text),
-        _ => None,
-    }
 }
 
 #[cfg(test)]

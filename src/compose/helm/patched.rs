@@ -1,7 +1,7 @@
 //! Patches that change with which values a chart is applied. They are recognised, and not applied.
 
 use super::amended::{counts_pods, tells};
-use super::releases::{str_of, str_of_node};
+use super::releases::str_of;
 use crate::source::SourceId;
 use crate::yaml::{self, Node};
 
@@ -30,10 +30,10 @@ impl Patch {
 pub fn patches_in(text: &str, read: Read<'_>) -> Vec<Patch> {
     const LISTS: &[&[&str]] = &[&["patches"], &["patchesStrategicMerge"], &["patchesJson6902"], &["spec", "patches"]];
     let patch = |item: Node<'_>| {
-        let path = str_of(item, "path").or_else(|| str_of_node(item).filter(|it| !it.contains('\n')));
+        let path = str_of(item, "path").or_else(|| item.as_str().filter(|it| !it.contains('\n')));
         let text = match path {
             Some(path) => read(path)?,
-            None => str_of(item, "patch").or_else(|| str_of_node(item))?.to_owned(),
+            None => str_of(item, "patch").or_else(|| item.as_str())?.to_owned(),
         };
         let target = item.at(&["target"]).map(|it| (word(it, &["kind"]), word(it, &["name"])));
         Some(Patch { text, path: path.map(str::to_owned), target })
@@ -76,7 +76,7 @@ fn sets_values(patch: &str) -> bool {
 }
 
 fn word(node: Node<'_>, path: &[&str]) -> String {
-    node.at(path).and_then(str_of_node).unwrap_or("").to_owned()
+    node.str_at(path).unwrap_or("").to_owned()
 }
 
 fn each_root(text: &str, mut visit: impl FnMut(Node<'_>)) {

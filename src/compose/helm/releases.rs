@@ -148,7 +148,7 @@ pub(super) fn of_argo(root: Node<'_>, fill: Fill<'_>) -> Vec<Release> {
         for file in files {
             // `$values/prod.yaml` begins at the top of the source that is called `values`.
             let start = |path: &str| if path.starts_with(['/', '$']) { Start::Top } else { Start::Chart };
-            let Some(file) = str_of_node(file).and_then(|path| way(start(path), file)) else { continue };
+            let Some(file) = file.as_str().and_then(|path| way(start(path), file)) else { continue };
             let mut file = filled(file, fill);
             if file.path.starts_with('$') {
                 file.path = file.path.split_once('/').map_or(String::new(), |(_, path)| path.to_owned());
@@ -235,7 +235,7 @@ pub fn kept(source: SourceId, location: &str, text: &str, name: &str, key: &str)
             let map = maps.find(|map| str_of(*map, "name") == Some(name))?;
             // `key=path`, or a path whose last part is the key.
             return map.get("files")?.value.items().find_map(|file| {
-                let written = str_of_node(file)?;
+                let written = file.as_str()?;
                 let (own, path) = written.split_once('=').unwrap_or((written.rsplit('/').next()?, written));
                 let way = Way { path: path.to_owned(), ..way(Start::Beside, file)? };
                 (own == key).then_some(Kept::File(way))
@@ -344,7 +344,7 @@ pub(super) fn blank(text: &str) -> String {
 }
 
 pub(super) fn way(start: Start, node: Node<'_>) -> Option<Way> {
-    let path = str_of_node(node)?;
+    let path = node.as_str()?;
     Some(Way { start, path: path.trim_start_matches('/').to_owned(), place: node.span(), is_optional: false })
 }
 
@@ -353,14 +353,7 @@ fn name_of(root: Node<'_>) -> String {
 }
 
 pub(super) fn str_of<'t>(node: Node<'t>, key: &str) -> Option<&'t str> {
-    str_of_node(node.get(key)?.value)
-}
-
-pub(super) fn str_of_node(node: Node<'_>) -> Option<&str> {
-    match node.value() {
-        Value::Str(text) => Some(text),
-        _ => None,
-    }
+    node.str_at(&[key])
 }
 
 #[cfg(test)]

@@ -4,11 +4,12 @@
 //! assignments name values. Functions that change a value keep where it came from.
 
 use std::cell::Cell;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use super::expression::{Operand, pipeline};
 use super::keys::At;
 use super::offers::below_values;
+use super::passing;
 use super::template::{Kind, Piece, assignment, first_string};
 use super::trace::Action;
 
@@ -48,6 +49,8 @@ pub(super) struct Templates<'t> {
     pub(super) files: Vec<(&'t str, Vec<Piece>)>,
     /// Definitions by name: the number of the template, and that of the piece.
     pub(super) definitions: BTreeMap<&'t str, (usize, usize)>,
+    /// The actions of those that only pass something on, likewise.
+    passing: BTreeSet<(usize, usize)>,
     /// How many commands may still be looked at for one question.
     effort: Cell<u32>,
 }
@@ -69,7 +72,13 @@ impl<'t> Templates<'t> {
                 definitions.extend(name.map(|name| (name, (number, index))));
             }
         }
-        Self { files, definitions, effort: Cell::new(0) }
+        let passing = passing::actions(&files, definitions.values().copied());
+        Self { files, definitions, passing, effort: Cell::new(0) }
+    }
+
+    /// The innermost of some actions that has a say in what they print.
+    pub(super) fn decisive<'a>(&self, actions: &'a [Action]) -> Option<&'a Action> {
+        actions.iter().rfind(|it| !self.passing.contains(&(it.template, it.piece))).or(actions.last())
     }
 
     /// Where the value came from that the innermost of some actions printed. All but the last one included a definition.

@@ -206,7 +206,7 @@ impl Writer<'_, '_> {
             let at = to_u32(offset + at - segment.start);
             return Some(Span::new(source, at, at + 1));
         }
-        self.action_place(segment.actions.last()?)
+        self.action_place(self.placer.templates.decisive(&segment.actions)?)
     }
 
     fn action_place(&self, action: &Action) -> Option<Span> {

@@ -7,8 +7,8 @@ use foldhash::{HashMap, HashSet};
 
 use super::shared::Shared;
 use super::{ASK_FOR_BUDGET, Instance};
-use crate::cluster::is_kustomization;
-use crate::compose::helm::{Patch, patches_in};
+use crate::cluster::{BY_COMMENT, is_kustomization};
+use crate::compose::helm::{Patch, patches_in, refuses_several};
 use crate::compose::places::Piece;
 use crate::compose::{Remark, Rendering};
 use crate::document::Document;
@@ -146,8 +146,22 @@ impl<'w> Carrier<'w> {
         rule.id == "update-strategy-rejected" && self.world.rendering.problems.iter().any(leaves_it)
     }
 
-    /// Whether a comment forbids a second pod where a number of replicas was decided.
-    pub(super) fn forbids_more(&self, replicas: Span) -> bool {
+    /// Who forbids a second pod where a number of replicas was decided, in words.
+    pub(super) fn forbids_more(&self, replicas: Span) -> Option<&'static str> {
+        let by_chart = self.fails_with_more(replicas).then_some("the chart refuses more than one pod");
+        by_chart.or_else(|| self.has_comment_against_more(replicas).then_some(BY_COMMENT))
+    }
+
+    /// Those of a dependency mean other values by the same key, so only the chart's own templates count.
+    fn fails_with_more(&self, replicas: Span) -> bool {
+        let chart = |id| Some(self.project.file(id)?.source.location().rsplit_once("templates/")?.0);
+        let Some(key) = self.remarks(replicas).find_map(Remark::key) else { return false };
+        let own = chart(self.world.origin(replicas).source);
+        let templates = self.world.rendering.templates.iter().filter(|id| chart(**id) == own);
+        templates.filter_map(|id| self.project.file(*id)?.whole_text()).any(|text| refuses_several(text, key))
+    }
+
+    fn has_comment_against_more(&self, replicas: Span) -> bool {
         let keys = self.remarks(replicas).filter(|remark| remark.is_key()).map(|remark| remark.place);
         keys.chain([self.world.origin(replicas)]).any(|place| {
             let text = self.project.file(place.source).and_then(File::whole_text);

@@ -63,6 +63,9 @@ impl Project<'_> {
             if let Some((first, later)) = other.built.as_deref().zip(diagnostic.built.as_deref()) {
                 variants::heed((&mut other.finding, first), (&diagnostic.finding, later));
             }
+            if other.rule.id == "spread-selector-mismatch" && !is_template {
+                variants::mind_labels(&mut other.finding, &diagnostic.finding);
+            }
             other.finding.repair = agreed(other.finding.repair.take(), diagnostic.finding.repair.as_ref());
             // Each release of a chart may have a namespace of its own.
             let is_namesake =

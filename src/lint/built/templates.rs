@@ -3,6 +3,7 @@
 use std::cmp::Reverse;
 
 use super::carry::Carrier;
+use super::keys;
 use crate::cluster::{FOR_MINIMUM, GRACE, NO_MINIMUM};
 use crate::compose::helm::values_in;
 use crate::compose::places::Piece;
@@ -34,7 +35,9 @@ impl Carrier<'_> {
         } else {
             help
         };
-        if let Some(tail) = self.tail_behind_value(place).filter(|_| rule == "wrong-type") {
+        if rule == "wrong-type"
+            && let Some(tail) = self.tail_behind_value(place)
+        {
             return format!("remove the `{tail}` that the template prints behind the value");
         }
         let switch = offer.filter(|it| self.is_switched_off(it));
@@ -58,7 +61,11 @@ impl Carrier<'_> {
             }
             "pdb-blocks-eviction" => related.iter().find_map(|pods| self.by_key(&help, pods.span)).unwrap_or(help),
             "pdb-no-budget" if template.contains("maxUnavailable: {{") => {
-                "set the value that the template prints behind `maxUnavailable` to 1".to_owned()
+                let key = keys::of_field(template, origin, "maxUnavailable").map(|key| format!(", `{key}`,"));
+                format!(
+                    "set the value that the template prints behind `maxUnavailable`{} to 1",
+                    key.unwrap_or_default()
+                )
             }
             // Without an autoscaler and without the line there is one pod.
             "replicas-fight-autoscaler" => help.replacen(
@@ -98,10 +105,11 @@ impl Carrier<'_> {
                 "where this definition is included, not in it: workloads take their labels from it, too",
             );
         }
-        let help = match help.contains(" in `strategy`").then(|| key_of_strategy(template, origin)).flatten() {
+        let help = match help.contains(" in `strategy`").then(|| keys::of_strategy(template, origin)).flatten() {
             Some(key) => help.replacen(" in `strategy`", &format!(" in `{key}` of the chart's values"), 1),
             None => help,
         };
+        let help = self.with_other_name(&help, place, related).unwrap_or(help);
         if let Some((path, line)) = help.contains(GRACE).then(|| self.follower_of_grace(template, origin)).flatten() {
             return noted(
                 &help,
@@ -114,6 +122,22 @@ impl Carrier<'_> {
             }
             None => help,
         }
+    }
+
+    /// Help that sets a field, with the name that the values have for it, if that is another one.
+    fn with_other_name(&self, help: &str, place: Span, related: &[Label]) -> Option<String> {
+        const OF_OBJECTS: &[&str] = &["maxReplicas", "maxSurge", "minReplicaCount", "minReplicas", GRACE];
+        // Other containers, probes and hooks have these, too.
+        let marked =
+            self.text().get(place.start as usize..)?.split(':').next().filter(|it| ["args", "command"].contains(it));
+        let mut fields = OF_OBJECTS.iter().copied().chain(marked).filter(|it| help.contains(&format!("`{it}: ")));
+        fields.find_map(|field| {
+            let is_it = |it: &Span| self.text().get(it.start as usize..).is_some_and(|it| it.starts_with(field));
+            let origin = self.world.origin(related.iter().map(|it| it.span).find(is_it).unwrap_or(place));
+            let key = keys::of_field(self.project.file(origin.source)?.whole_text()?, origin, field)?;
+            (key.rsplit('.').next() != Some(field))
+                .then(|| noted(help, &format!("`{field}` is `{key}` in the chart's values")))
+        })
     }
 
     /// The file and line where a chart makes another time of the value that is the grace period around a place of a template.
@@ -182,7 +206,8 @@ impl Carrier<'_> {
         }
         let above = remark.key()?.strip_suffix(key).and_then(|above| above.strip_suffix('.'));
         let step = above.map_or_else(|| format!("set `{key}: "), |above| format!("below `{above}` set `{key}: "));
-        let verb = if field == "apiVersion" { "write" } else { "set" };
+        let is_whole_step = field == "type" && help.starts_with("write `type: RollingUpdate`,");
+        let verb = if field == "apiVersion" || is_whole_step { "write" } else { "set" };
         // The template may print the group of an API itself.
         let group = value.strip_suffix(set).or_else(|| value.strip_suffix(set.trim_matches('"')));
         let group = group.filter(|it| it.is_empty() || it.ends_with('/'))?;
@@ -298,16 +323,6 @@ fn is_for_probe(switch: &str) -> bool {
     ["check", "health", "probe", "readi", "ready"].iter().any(|word| switch.contains(word))
 }
 
-/// The key of the values that a template prints as the whole strategy of the workload at a place.
-fn key_of_strategy(template: &str, place: Span) -> Option<&str> {
-    let range = document_at(template, place.start);
-    let (before, after) = template.get(range.start as usize..range.end as usize)?.split_once("\n  strategy:")?;
-    let action = after.trim_start().lines().next().filter(|it| it.starts_with("{{") && it.contains("indent"))?;
-    let with = before.lines().next_back().filter(|it| it.contains("with ") && action.contains("toYaml . "));
-    let mut keys = values_in(with.unwrap_or(action));
-    keys.next().filter(|_| keys.next().is_none())?.strip_prefix(".Values.")
-}
-
 /// The field for which some help has a value that is empty to Helm, and a template another one in its place.
 fn undone_by_default(help: &str, template: &str) -> Option<&'static str> {
     const EMPTY: &[(&str, &str)] = &[("maxSurge", "0"), ("maxUnavailable", "0"), ("minAvailable", "null")];
@@ -359,18 +374,4 @@ fn only_starts(template: &str, place: Span) -> bool {
     block.is_some_and(|it| {
         it.trim_start_matches([' ', '\r', '\n', '{']).starts_with("postStart") && !it.contains("preStop")
     })
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use crate::source::SourceId;
-
-    #[test]
-    fn only_a_key_for_the_whole_strategy_is_named() {
-        let key = |template| key_of_strategy(template, Span::new(SourceId(0), 0, 1));
-        assert_eq!(key("spec:\n  strategy: {{- toYaml .Values.db.update | nindent 4 }}"), Some("db.update"));
-        assert_eq!(key("{{- with .Values.update }}\n  strategy:\n    {{- toYaml . | nindent 4 }}"), Some("update"));
-        assert_eq!(key("spec:\n  strategy:\n    type: {{ .Values.update }}"), None);
-    }
 }

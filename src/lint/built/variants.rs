@@ -120,6 +120,15 @@ fn is_name(word: &str) -> bool {
     name.is_some_and(|name| !name.contains(' ') && !name.starts_with(|char: char| char.is_ascii_digit()))
 }
 
+/// Says so where the pods that one line is to select have other labels in another overlay.
+pub(super) fn mind_labels(first: &mut Finding, later: &Finding) {
+    const EACH: &str = " (by a patch in each overlay: their pods have different labels)";
+    if first.repair.is_some() && later.repair.is_some() && agreed(first.repair.clone(), later.repair.as_ref()).is_none()
+    {
+        first.help.iter_mut().for_each(|help| help.push_str(EACH));
+    }
+}
+
 /// Adds to the help of a finding where its way is not to be gone: the same line has other help there, and no repair, or it
 /// counts there, too, and takes another step.
 pub(super) fn heed((first, of_first): (&mut Finding, &Built), (later, of_later): (&Finding, &Built)) {

@@ -126,9 +126,9 @@ pub(super) fn settle(
     }
     let location = |diagnostic: &Diagnostic| sources.get(diagnostic.finding.span.source).map_or("", Source::location);
     let manifests = files.iter().flatten().filter(|file| !file.objects.is_empty());
+    let users = worlds.map(Worlds::by_input).unwrap_or_default();
     let appliers = |file: SourceId| {
-        let uses = worlds.into_iter().flat_map(Worlds::built).filter(|world| world.rendering.inputs.contains(&file));
-        uses.filter_map(|world| world.folder.as_deref()).collect::<Vec<_>>()
+        users.get(&file).into_iter().flatten().filter_map(|world| world.folder.as_deref()).collect::<Vec<_>>()
     };
     let is_refused = |it: &Diagnostic| {
         it.severity == Severity::Error

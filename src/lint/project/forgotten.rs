@@ -7,7 +7,7 @@ use crate::cluster::Repositories;
 use crate::finding::Severity;
 use crate::lint::File;
 use crate::lint::worlds::Worlds;
-use crate::lint::worlds::paths::folder_of;
+use crate::lint::worlds::paths::{folder_of, up_from};
 use crate::report::Diagnostic;
 use crate::source::SourceId;
 
@@ -28,6 +28,9 @@ pub(super) fn settle(
         let paths = lines.filter_map(|line| line.trim_start_matches([' ', '-']).strip_prefix("path: "));
         paths.map(|path| path.trim_matches([' ', '"', '\'', '.', '/']).to_owned()).collect::<BTreeSet<_>>()
     });
+    // The top is what orders name for charts of other repositories, too.
+    let is_printed =
+        |folder: &str| printed.contains(folder) || up_from(folder).any(|it| !it.is_empty() && printed.contains(it));
     let mut known = BTreeMap::new();
     for diagnostic in diagnostics.iter_mut().filter(|it| it.severity > Severity::Info && it.built.is_none()) {
         let mut keeper = |id: SourceId| {
@@ -39,7 +42,7 @@ pub(super) fn settle(
                 let is_unordered = || {
                     worlds.is_excluded(location)
                         || (worlds.passes_over(file) || worlds.is_retired(folder) && printers.is_empty())
-                            && !printed.contains(folder_of(file.source.within_project()))
+                            && !is_printed(folder_of(file.source.within_project()))
                             && !is_by_hand(folder)
                 };
                 let who = worlds.is_kept_from(id).or_else(|| is_unordered().then_some("Argo CD"));

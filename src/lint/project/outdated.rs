@@ -1,12 +1,12 @@
 //! Manifests in a version of the API that is gone, where nobody names the version of Kubernetes: their cluster may be that old.
 
 use std::cell::LazyCell;
-use std::iter::successors;
 
 use foldhash::{HashMap, HashSet};
 
 use super::Found;
 use crate::cluster::{Cluster, Unserved};
+use crate::lint::worlds::paths::up_from;
 use crate::policy::Version;
 use crate::repair::{Change, Repair, Value};
 use crate::source::Span;
@@ -25,8 +25,7 @@ pub(super) fn settle(cluster: &Cluster, findings: &mut [Found]) {
         removed.collect::<HashMap<Span, Version>>()
     });
     let folders = LazyCell::new(|| gone.keys().map(|place| cluster.folder_of_file(*place)).collect::<HashSet<_>>());
-    let is_applied_with_one =
-        |folder| successors(Some(folder), |it: &&str| Some(it.rsplit_once('/')?.0)).any(|it| folders.contains(it));
+    let is_applied_with_one = |folder| up_from(folder).any(|it| folders.contains(it));
     for (rule, finding) in findings {
         if finding.repair.as_ref().is_some_and(adds_sleep) && is_applied_with_one(cluster.folder_of_file(finding.span))
         {

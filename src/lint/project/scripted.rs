@@ -70,7 +70,9 @@ fn mind_pull(diagnostic: &mut Diagnostic, repositories: &Repositories, files: &[
     };
     if let Some(script) = repositories.script_where(file.source.location(), unpacks_it) {
         diagnostic.drop_repair();
-        let reason = format!("; `{script}` fetches this chart anew, so change it by values of your own");
+        let has_key = diagnostic.built.as_ref().is_some_and(|it| !it.keys.is_empty());
+        let or = if has_key { "" } else { ", if it has a key for that, or by a post-renderer" };
+        let reason = format!("; `{script}` fetches this chart anew, so change it by values of your own{or}");
         diagnostic.finding.help.iter_mut().for_each(|help| help.push_str(&reason));
     }
 }

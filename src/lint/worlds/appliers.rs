@@ -5,9 +5,9 @@ use std::collections::BTreeSet;
 use foldhash::{HashMap, HashSet};
 use globset::{Glob, GlobMatcher};
 
-use super::leftover::{begins_a_cluster, up_from};
+use super::leftover::begins_a_cluster;
 use super::orders::{applied_folder, delivery, top};
-use super::paths::folder_of;
+use super::paths::{folder_of, up_from};
 use super::pattern::Pattern;
 use super::world::World;
 use super::{Worlds, is_below};

@@ -22,13 +22,16 @@ const FEW: usize = 3;
 /// Among how many folders a misspelled one is looked for.
 const MOST_FOLDERS: usize = 300;
 
+/// The paths of files by their folders.
+type ByFolder<'f> = BTreeMap<&'f str, Vec<&'f str>>;
+
 /// Tells problems by their causes.
 pub(super) fn tell<'f>(problems: &mut Vec<Problem>, files: &(impl Iterator<Item = &'f File> + Clone)) {
     sum_up_missing(problems);
     sum_up_old_patches(problems);
     let by_id = LazyCell::new(|| files.clone().map(|file| (file.id, file)).collect::<HashMap<SourceId, &File>>());
     let by_folder = LazyCell::new(|| {
-        let mut by_folder: BTreeMap<&str, Vec<&str>> = BTreeMap::new();
+        let mut by_folder = ByFolder::new();
         for location in files.clone().map(|file| file.source.location()) {
             by_folder.entry(folder_of(location)).or_default().push(location);
         }
@@ -86,9 +89,9 @@ fn sum_up_old_patches(problems: &mut Vec<Problem>) {
 fn near_file<'f>(
     problem: &Problem,
     recipe: impl Fn() -> Option<&'f File>,
-    by_folder: impl Fn() -> &'f BTreeMap<&'f str, Vec<&'f str>>,
+    by_folder: impl Fn() -> &'f ByFolder<'f>,
 ) -> Option<String> {
-    let path = missing_path(&problem.message)?;
+    let path = missing_path(problem.message.split(", but ").next()?)?;
     problem.help.as_deref().filter(|help| help.starts_with("correct"))?;
     let recipe = recipe()?;
     let own = folder_of(recipe.source.location());
@@ -96,21 +99,28 @@ fn near_file<'f>(
     let (name, text) = (path.rsplit('/').next()?, recipe.whole_text()?);
     let is_listed =
         |name: &str| text.split(|it: char| !it.is_alphanumeric() && !"._-".contains(it)).any(|it| it == name);
-    let mut beside = by_folder().get(folder_of(&missing)).into_iter().flatten().filter_map(|it| it.rsplit('/').next());
-    if let Some(near) =
-        beside.find(|other| is_slip_of_file(name, other) && !is_listed(other) && !is_kustomization(other))
-    {
-        return Some(format!("{}{near}", path.strip_suffix(name)?));
+    let (tree, around) = (by_folder(), folder_of(&missing));
+    let files = tree.get(around).into_iter().flatten().filter_map(|it| it.rsplit('/').next());
+    let folders = kustomized_in(tree, around, own).take_while(|_| !name.contains('.'));
+    let mut beside = files.filter(|it| !is_kustomization(it)).chain(folders);
+    match beside.find(|other| is_slip_of_file(name, other) && !is_listed(other)) {
+        Some(near) => Some(format!("{}{near}", path.strip_suffix(name)?)),
+        None => moved_below(tree, own, name, text),
     }
-    let above = format!("{}/", folder_of(&missing));
-    let folders = by_folder().range::<str, _>((Included(&*above), Unbounded)).take(MOST_FOLDERS);
-    let folders = folders.filter(|(it, files)| **it != own && files.iter().any(|file| is_kustomization(file)));
-    let mut folders = folders.map_while(|(it, _)| it.strip_prefix(&above));
-    if let Some(near) = folders.find(|it| !name.contains('.') && is_slip_of_file(name, it) && !is_listed(it)) {
-        return Some(format!("{}{near}", path.strip_suffix(name)?));
-    }
+}
+
+/// The folders with a kustomization in one, as seen from there, but for `own`.
+fn kustomized_in<'f>(tree: &'f ByFolder<'f>, folder: &str, own: &str) -> impl Iterator<Item = &'f str> {
+    let above = format!("{folder}/");
+    let folders = tree.range::<str, _>((Included(&*above), Unbounded)).take(MOST_FOLDERS);
+    let folders = folders.filter(move |(it, files)| **it != own && files.iter().any(|file| is_kustomization(file)));
+    folders.map_while(move |(it, _)| it.strip_prefix(&above))
+}
+
+/// The only file of a name below the folder of a kustomization, unless the `text` of that names it.
+fn moved_below<'f>(tree: &ByFolder<'f>, own: &'f str, name: &str, text: &str) -> Option<String> {
     let start = format!("{own}/");
-    let below = by_folder().range(own..).take_while(|(folder, _)| folder.starts_with(own));
+    let below = tree.range(own..).take_while(|(folder, _)| folder.starts_with(own));
     let below = below.flat_map(|(_, files)| files).filter_map(|file| file.strip_prefix(&start));
     let mut moved = below.filter(|file| file.rsplit('/').next() == Some(name) && !is_kustomization(file));
     // A folder that is named brings its files along.

@@ -57,6 +57,7 @@ impl Worlds {
             if is_among(&passed_over) || is_among(&self.left_over) {
                 let why = match &world.folder {
                     Some(folder) if folder.ends_with(SAMPLES) => "these are samples".to_owned(),
+                    _ if world.rendering.name.is_empty() => "nothing names this folder".to_owned(),
                     _ => format!("nothing names `{}`", world.rendering.name),
                 };
                 beside.extend(problems.map(|problem| of_nobody(problem, &why)));

@@ -9,7 +9,7 @@ use super::around::{Call, Calls};
 use super::called::Called;
 use super::is_below;
 use super::orders::is_of_examples;
-use super::paths::folder_of;
+use super::paths::{folder_of, up_from};
 use super::pattern::Pattern;
 use super::sets::is_open_set;
 use crate::compose::roots::{self, Recipe, Recipes, Roots};
@@ -212,11 +212,6 @@ impl<'w> Told<'w> {
     fn leads_to_orders(&self, folder: &str) -> bool {
         !roots::parts(self.recipes, folder).is_disjoint(&self.orders)
     }
-}
-
-/// A folder and those that it is in, from the inside.
-pub(super) fn up_from(folder: &str) -> impl Iterator<Item = &str> {
-    std::iter::successors(Some(folder), |inner| Some(folder_of(inner)).filter(|above| above != inner))
 }
 
 /// Whether Flux finds a folder by itself. From one without a kustomization it goes into all below, as far as the first ones

@@ -5,8 +5,7 @@ use std::collections::BTreeSet;
 use foldhash::{HashMap, HashSet};
 
 use super::is_below;
-use super::leftover::up_from;
-use super::paths::folder_of;
+use super::paths::{folder_of, up_from};
 use super::world::World;
 use crate::cluster::{Purpose, is_to_fill_in};
 use crate::compose::kustomize::{Order, join};

@@ -71,3 +71,8 @@ impl<'f> Paths<'f> {
         self.texts.get(place.source)?.text.get(place.start as usize..place.end as usize)
     }
 }
+
+/// A folder and those that it is in, from the inside.
+pub(in crate::lint) fn up_from(folder: &str) -> impl Iterator<Item = &str> {
+    std::iter::successors(Some(folder), |inner| Some(folder_of(inner)).filter(|above| above != inner))
+}

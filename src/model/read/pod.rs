@@ -174,10 +174,7 @@ fn stand_in(fields: &Fields<'_, '_>) -> Option<Box<str>> {
 
 /// A text as it stands there, whatever is known of it.
 fn written<'t>(fields: &Fields<'_, 't>, name: &str) -> Option<&'t str> {
-    match fields.get(name)?.node.value() {
-        Value::Str(text) => Some(text),
-        _ => None,
-    }
+    fields.get(name)?.node.as_str()
 }
 
 fn mounts(fields: &Fields<'_, '_>) -> Vec<Mount> {

@@ -1,0 +1,62 @@
+//! What the values of a chart call a field, as far as the text of a template tells.
+
+use crate::compose::helm::values_in;
+use crate::source::Span;
+use crate::yaml::document_at;
+
+/// The key of the values that a template prints as the whole strategy of the workload at a place.
+pub(super) fn of_strategy(template: &str, place: Span) -> Option<&str> {
+    let (before, after) = document(template, place)?.split_once("\n  strategy:")?;
+    printed(before, after).filter(|(action, _)| action.contains("indent")).map(|(_, key)| key)
+}
+
+/// The one that it prints behind a field: at a place, or where the object there has it, if only once.
+pub(super) fn of_field<'t>(template: &'t str, place: Span, field: &str) -> Option<&'t str> {
+    let field = format!(" {field}:");
+    let (before, here) = template.split_at_checked((place.start as usize).checked_sub(1)?)?;
+    let only = || document(template, place)?.split_once(&field).filter(|(_, after)| !after.contains(&field));
+    let (before, after) = here.strip_prefix(&field).map(|after| (before, after)).or_else(only)?;
+    printed(before, after).map(|(_, key)| key)
+}
+
+fn document(template: &str, place: Span) -> Option<&str> {
+    let range = document_at(template, place.start);
+    template.get(range.start as usize..range.end as usize)
+}
+
+/// The action behind a field with its key, where it prints one as it is.
+fn printed<'t>(before: &'t str, after: &'t str) -> Option<(&'t str, &'t str)> {
+    const PLAIN: &[&str] = &[".", "default", "indent", "int", "nindent", "toJson", "toYaml", "trim"];
+    let words = |line: &'t str| line.split([' ', '{', '}', '-', '|', '(', ')', '$']).filter(|word| !word.is_empty());
+    let action = after.lines().map(str::trim).find(|line| words(line).any(|word| word != "end"))?;
+    let is_plain = |word: &str| PLAIN.contains(&word) || word.starts_with(".Values.") || word.parse::<u32>().is_ok();
+    let is_block = action.contains("indent") && !["concat", "merge"].iter().any(|it| action.contains(it));
+    let with = before.trim_end().lines().next_back().filter(|it| it.contains("with ") && action.contains("toYaml . "));
+    let mut keys = values_in(with.unwrap_or(action));
+    let key = keys.next().filter(|_| keys.next().is_none())?.strip_prefix(".Values.")?;
+    (action.starts_with("{{") && action.ends_with("}}") && (is_block || words(action).all(is_plain)))
+        .then_some((action, key))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::source::SourceId;
+
+    #[test]
+    fn only_a_key_for_the_whole_strategy_is_named() {
+        let key = |template| of_strategy(template, Span::new(SourceId(0), 0, 1));
+        assert_eq!(key("spec:\n  strategy: {{- toYaml .Values.db.update | nindent 4 }}"), Some("db.update"));
+        assert_eq!(key("{{- with .Values.update }}\n  strategy:\n    {{- toYaml . | nindent 4 }}"), Some("update"));
+        assert_eq!(key("{{ else }}\n  strategy:\n{{- end }}\n{{ toYaml .Values.update | indent 4 }}"), Some("update"));
+        assert_eq!(key("spec:\n  strategy:\n    type: {{ .Values.update }}"), None);
+    }
+
+    #[test]
+    fn a_key_that_is_computed_with_is_not_named() {
+        let key = |template| of_field(template, Span::new(SourceId(0), 1, 2), "minReplicas");
+        assert_eq!(key("spec:\n  minReplicas: {{ .Values.least | default 1 }}"), Some("least"));
+        assert_eq!(key("spec:\n  minReplicas: {{ sub .Values.most 1 }}"), None);
+        assert_eq!(key("spec:\n  minReplicas: {{ .Values.least }}\n{{ else }}\n  minReplicas: 1"), None);
+    }
+}
