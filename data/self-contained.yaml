@@ -42,6 +42,7 @@
 - {name: mailpit, source: "https://mailpit.axllent.org/docs/configuration/email-storage/"}
 - {name: mattermost-team-edition, source: "https://github.com/mattermost/docs/issues/3752"}
 - {name: metabase, source: "https://www.metabase.com/docs/latest/installation-and-operation/configuring-application-database"}
+- {name: metallb/controller, source: "https://github.com/metallb/metallb/issues/2226"}
 - {name: milvus, source: "https://milvus.io/docs/scale-standalone.md"}
 - {name: mlflow, source: "https://mlflow.org/docs/latest/self-hosting/"}
 - {name: n8n, source: "https://docs.n8n.io/deploy/host-n8n/configure-n8n/scaling/enable-queue-mode/"}
@@ -65,6 +66,7 @@
 - {name: synapse, source: "https://matrix-org.github.io/synapse/latest/workers.html"}
 - {name: teamcity-server, source: "https://jetbrains.com/help/teamcity/2025.03/set-up-external-database.html"}
 - {name: tempo, source: "https://grafana.com/docs/tempo/latest/operations/deployment/"}
+- {name: tusd, source: "https://tus.github.io/tusd/advanced-topics/locks"}
 - {name: uptime-kuma, source: "https://github.com/louislam/uptime-kuma/issues/6394"}
 - {name: vault, source: "https://developer.hashicorp.com/vault/docs/configuration/storage/filesystem"}
 - {name: vaultwarden, source: "https://github.com/guerzon/vaultwarden/issues/27"}

@@ -14,7 +14,7 @@ const FORBIDDING: &[&str] = &[
     "not _ bigger|greater|higher|more than 1",
     "not be greater|higher|increased|raised|scaled",
     "not exceed 1",
-    "not have|run|support multi|multiple",
+    "not handle|have|run|support multi|multiple",
     "not horizontally scalable",
     "not increase|overlap|raise|replicate|scalable|scale",
     "only _ 1 _ allowed|supported",

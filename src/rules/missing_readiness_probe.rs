@@ -51,21 +51,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         let mut finding = finding(cluster, container, &exposure, &harm)
             .because(exposure.service.object.title(), "clients reach it here");
         finding.severity = severity;
-        if finds_peers(container, &exposure) {
-            let first =
-                "set `publishNotReadyAddresses: true` on the Service, by which its members find one another; then";
-            finding.help = finding.help.map(|help| format!("{first} {help}"));
-        } else if let Some(voters) = cluster.hides_unready_voters(container) {
-            let first = format!(
-                "{}, by which it finds its voters, would hide them until they are Ready: name them by a headless one with `publishNotReadyAddresses: true`",
-                voters.title()
-            );
-            finding.help = finding.help.map(|help| format!("{first}; then {help}"));
-        } else if let Some(peers) = cluster.hides_unready_peers(container.workload) {
-            let unless =
-                format!("one that waits for other members needs `publishNotReadyAddresses: true` on {}", peers.title());
-            finding.help = finding.help.map(|help| format!("{help}; {unless}"));
-        }
+        finding.help = finding.help.map(|help| minding_members(cluster, container, &exposure, help));
         out.push(finding);
     }
     for (container, exposure) in cluster.perhaps_exposed_containers() {
@@ -80,6 +66,27 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
                 .severity(Severity::Info),
         );
     }
+}
+
+/// Help, with what keeps a probe from hiding the members of a group from one another.
+fn minding_members(cluster: &Cluster, container: ContainerRef<'_>, exposure: &Exposure<'_>, help: String) -> String {
+    const PUBLISH: &str = "`publishNotReadyAddresses: true`";
+    const AT_ONCE: &str = "; if it only answers with a majority, a cold start then needs `podManagementPolicy: Parallel`, which takes `kubectl delete --cascade=orphan` before the next apply";
+    let help = if finds_peers(container, exposure) {
+        format!("set {PUBLISH} on the Service, by which its members find one another; then {help}")
+    } else if let Some(voters) = cluster.hides_unready_voters(container) {
+        format!(
+            "{}, by which it finds its voters, would hide them until they are Ready: name them by a headless one with {PUBLISH}; then {help}",
+            voters.title()
+        )
+    } else if let Some(peers) = cluster.hides_unready_peers(container.workload) {
+        format!("{help}; one that waits for other members needs {PUBLISH} on {}", peers.title())
+    } else if exposure.service.publishes_not_ready().is_some() {
+        format!("{help}; an update then waits for it, but a Service with {PUBLISH} does not")
+    } else {
+        help
+    };
+    help + if cluster.starts_voters_in_turn(container.workload) { AT_ONCE } else { "" }
 }
 
 /// Whether the Service is also the one by which the members of a group find one another, and only those that are Ready: one

@@ -1,6 +1,9 @@
 use crate::cluster::{Cluster, Starter};
 use crate::finding::{Finding, Severity};
 
+/// What has a package manager run a script in another folder.
+const ELSEWHERE: &[&str] = &["--cwd", "--dir", "--filter", "--prefix", "--workspace", "-C", "-F", "workspace"];
+
 pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
     for process in cluster.processes().filter(|it| !it.container.workload.is_drained_by_proxy()) {
         let Some(manager) = cluster.package_manager(&process) else { continue };
@@ -23,6 +26,10 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
                 "by the command behind the script's name in `package.json`, such as {example}; programs of packages are in `node_modules/.bin/`, and a `pre` script no longer runs"
             ),
         };
+        let moves = |word: &String| ELSEWHERE.contains(&word.split('=').next().unwrap_or(word));
+        let is_elsewhere =
+            !manager.ends_with('x') && process.entry.command.iter().take_while(|it| *it != "--").any(moves);
+        let folder = if is_elsewhere { "; start it in the folder of that package, as by `workingDir`" } else { "" };
         let may_pass = cluster.may_pass_signal_on(container, manager);
         let unless = match manager {
             "yarn" => "; Yarn 4 passes the signal on, but not through a `yarnPath`",
@@ -42,7 +49,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
             Some(Starter { path, line, .. }) => format!("`{path}:{line}` starts `{manager}`"),
             None => format!("{manager} gets SIGTERM, the program does not"),
         })
-        .help(format!("start the program itself, {how}{unless}"))
+        .help(format!("start the program itself, {how}{folder}{unless}"))
         .about(container.subject());
         out.push(if may_pass || container.only_has_metrics() { finding.severity(Severity::Info) } else { finding });
     }

@@ -38,7 +38,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
             "on the same node both use one data folder until the first has stopped"
         } else if store.is_on_disk() || obstacles.iter().any(|it| is_held(it.need)) {
             "on another node it waits for the volume and the update never ends, on the same node both use one data folder"
-        } else if store.is_on_node() {
+        } else if store.is_on_node() && !cluster.is_kept_on_one_node(workload) {
             "on the same node both use one data folder, on another node it begins with an empty one"
         } else if is_gap {
             "the first is stopped while the second still waits for its lock, and for that time nobody answers"

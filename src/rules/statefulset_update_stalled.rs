@@ -9,10 +9,15 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         if cluster.strategy_of(workload) == StrategyKind::OnDelete {
             // Nobody writes that by mistake, and members that need a hand to start would all stop: there is no fix.
             let Some(kind) = workload.strategy.kind.set() else { continue };
+            let help = if cluster.may_start_locked(workload) {
+                "leave it, unless new pods unseal themselves and any of them may go first: only then write `type: RollingUpdate`"
+            } else {
+                "write `type: RollingUpdate`, unless a runbook or an operator deletes the pods in order"
+            };
             out.push(
                 Finding::at(kind.place(), format!("{} updates a pod only when somebody deletes it", workload.title()))
                     .label("updates wait for a hand")
-                    .help("write `type: RollingUpdate`, unless a runbook or an operator deletes the pods in order")
+                    .help(help)
                     .severity(Severity::Info)
                     .about(workload.subject()),
             );

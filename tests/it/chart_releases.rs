@@ -399,3 +399,15 @@ fn help_says_what_the_values_call_a_field() {
     );
     advises(&project, "recreate-downtime", "set `update: RollingUpdate`");
 }
+
+#[test]
+fn the_manual_of_a_library_is_no_template() {
+    let Some((project, write)) = chart(2, false) else { return };
+    write("charts/web/charts/parts/Chart.yaml", "apiVersion: v2\nname: parts\nversion: 1.0.0\ntype: library\n");
+    write(
+        "charts/web/charts/parts/templates/README.md",
+        "```\n---\napiVersion: v1\nkind: Service\nmetadata:\n  name: a\n```\nDone.\n",
+    );
+    let report = report(project.path(), &["--isolated"]).to_string();
+    assert!(report.contains("missing-pdb") && !report.contains("README"), "{report}");
+}

@@ -201,7 +201,13 @@ impl Layout {
             }
         }
         for file in files_below(&folder.join("templates"), DEEPEST) {
-            if !self.templates.contains(&file) && file.file_name().is_some_and(|name| name != "NOTES.txt") {
+            // Helm renders nothing of a library, so its manual may lie here.
+            let name = crate::cli::paths::name_of(&file);
+            let is_prose = name == "NOTES.txt"
+                || recipe.is_library
+                    && !name.starts_with('_')
+                    && !crate::cli::discover::is_named_like_a_manifest(&file);
+            if !self.templates.contains(&file) && !is_prose {
                 self.templates.push(file);
                 self.below.push(below.to_vec());
             }

@@ -134,7 +134,10 @@ impl Cluster<'_> {
             self.election_of(workload).is_none().then(|| (manager.title(), "nothing says that it elects a leader"))
         };
         let clock = || {
-            let is_clock = workload.object.name().split(['-', '_']).any(|word| CLOCKS.contains(&word));
+            let name = workload.object.name();
+            // Celery's, which an image may start by a variable.
+            let is_beat = name == "beat" || name.ends_with("celery-beat") || name.ends_with("celerybeat");
+            let is_clock = is_beat || name.split(['-', '_']).any(|word| CLOCKS.contains(&word));
             (is_clock && !self.elects_leader(workload))
                 .then(|| (workload.object.title(), "each of its pods may start what is due"))
         };

@@ -130,6 +130,13 @@ impl Process<'_> {
         matches!(&*self.entry.command, [word, rest @ ..] if word.starts_with('-') || rest.is_empty() && (is_filled_in(word) || hook::is_shell(word)))
     }
 
+    /// Whether its script only gets to it with another shell than dash: that has no `source`, and Debian no `apk`.
+    fn fails_with_dash(&self) -> bool {
+        let needs_other = |call: &str| ["apk add ", "source "].iter().any(|it| call.trim_start().starts_with(it));
+        let mut chains = self.container.words().flatten().filter(|it| !it.trim().contains([';', '|', '\n']));
+        chains.any(|chain| chain.rsplit("&&").skip(1).any(needs_other))
+    }
+
     fn script_words(&self) -> impl DoubleEndedIterator<Item = &str> {
         let mut words = words(self.container).filter(|_| self.entry.shell.is_some()).unwrap_or_default();
         words.extend(self.entry.file.as_deref());
@@ -298,7 +305,8 @@ impl Cluster<'_> {
         // Behind an init the shell is told, and ends without its program, and the container with it.
         let tells_all = |variable: &EnvVar| variable.name == "TINI_KILL_PROCESS_GROUP";
         let has_init = entry.init.is_some() && !process.container.env.iter().any(tells_all);
-        let lacks_dash = process.container.image().is_some_and(|image| has_busybox(image) || is_of_red_hat(image));
+        let lacks_dash = process.container.image().is_some_and(|image| has_busybox(image) || is_of_red_hat(image))
+            || process.fails_with_dash();
         match if has_init { entry.child } else { entry.pid1 } {
             Pid1::Shell if process.does_chores() && !serves => (!has_init).then_some(Blocked::BetweenChores),
             Pid1::Shell if entry.frame == Frame::Loop && !serves => Some(Blocked::BetweenRuns),

@@ -24,12 +24,14 @@ static REACHED_UNREADY: LazyLock<Vec<Row>> =
 impl Cluster<'_> {
     /// Whether all that a Service leads to is known to need requests before it is Ready.
     pub fn has_to_be_reached_unready(&self, service: Of<'_, Service>) -> bool {
-        let known = |container: ContainerRef<'_>| {
-            let name = container.container.image().map_or("", |image| Image::parse(image).name);
-            REACHED_UNREADY.iter().any(|row| row.name == name)
-        };
         let mut workloads = self.workloads_of_service(service).peekable();
-        workloads.peek().is_some() && workloads.all(|workload| self.containers(workload).any(known))
+        workloads.peek().is_some() && workloads.all(|workload| self.may_start_locked(workload))
+    }
+
+    /// Whether somebody may have to unlock each new pod of a workload.
+    pub fn may_start_locked(&self, workload: WorkloadRef<'_>) -> bool {
+        let mut images = self.containers(workload).filter_map(|it| it.container.image());
+        images.any(|image| REACHED_UNREADY.iter().any(|row| row.name == Image::parse(image).name))
     }
 
     /// Whether pods may get Ready through a Service of theirs: as members of a group, or because they name its address.
@@ -56,8 +58,17 @@ impl Cluster<'_> {
     /// Whether a readiness probe of a workload asks for what only its leader has: a page, or the lock of a broker.
     pub fn has_only_leader_ready(&self, workload: WorkloadRef<'_>) -> bool {
         self.containers(workload).any(|container| {
-            container.readiness.as_deref().is_some_and(|probe| asks_for_lead(probe) || self.stands_by(container, probe))
+            container.readiness.as_deref().is_some_and(|probe| {
+                asks_for_lead(probe) || self.listens_as_leader(container, probe) || self.stands_by(container, probe)
+            })
         })
+    }
+
+    /// Whether a probe connects to a port that only the leader opens. Source: cloudnative-pg/plugin-barman-cloud#419.
+    fn listens_as_leader(&self, container: ContainerRef<'_>, probe: &Probe) -> bool {
+        matches!(probe.action.as_ref().map(|action| &action.value), Some(Action::TcpSocket { .. }))
+            && container.image().is_some_and(|image| Image::parse(image).name == "plugin-barman-cloud")
+            && self.elects_leader(container.workload)
     }
 
     /// Whether a container is one of several brokers of which all but one wait, and fail a probe meanwhile.

@@ -16,7 +16,7 @@ impl ServicePort {
 
     /// Whether it is only there because a Service has to have a port.
     pub fn is_dummy(&self) -> bool {
-        self.name.known().is_some_and(|name| name == "dummy")
+        self.name.known().is_some_and(|name| name == "dummy" || name.ends_with("-dummy"))
     }
 
     /// Whether nobody but machines that watch, developers that look for a fault, and members of the same group ask here.

@@ -17,8 +17,9 @@ pub struct Exposure<'c> {
 const LOOK_UP: i64 = 30;
 
 /// Images of controllers that listen for metrics and health checks alone, whatever their Service calls its port.
-/// Source: `--address` in cluster-autoscaler's `main.go`, `--metrics-address` in external-dns' `docs/flags.md`.
-const ONLY_WATCHED: &[&str] = &["cluster-autoscaler", "external-dns"];
+/// Source: `--address` in cluster-autoscaler's `main.go`, `--metrics-address` in external-dns' `docs/flags.md`,
+/// <https://kubernetes.io/docs/reference/networking/ports-and-protocols/>.
+const ONLY_WATCHED: &[&str] = &["cluster-autoscaler", "external-dns", "kube-controller-manager", "kube-scheduler"];
 
 impl Cluster<'_> {
     /// How clients reach a workload: the nearest Service that sends traffic to it.
@@ -279,11 +280,35 @@ impl Cluster<'_> {
     fn resolves_to(&self, port: &ServicePort, container: ContainerRef<'_>) -> bool {
         if declared(container, port).any(|declared| !self.is_taken(container, declared))
             || self.leads_through_sidecar(port, container)
+            || self.listens_for_sibling(container, port)
         {
             return true;
         }
         let mut targets = self.undeclared_targets(port, container.workload);
         !container.native && targets.next().is_some_and(|one| one.index == container.index) && targets.next().is_none()
+    }
+
+    /// Whether the settings of an nginx without ports have it listen on one that another container declares.
+    fn listens_for_sibling(&self, container: ContainerRef<'_>, port: &ServicePort) -> bool {
+        let is_nginx = |image| matches!(Image::parse(image).name, "nginx" | "nginx-unprivileged");
+        if container.native || !container.ports.is_empty() || container.command.is_some() {
+            return false;
+        }
+        let mut ports = self.containers(container.workload).flat_map(|other| declared(other, port));
+        let Some(number) = ports.find_map(|it| it.port.known()) else { return false };
+        let listens = |statement: &str| {
+            let mut words = statement.split_whitespace();
+            words.next() == Some("listen")
+                && words.next().and_then(|it| it.trim_start_matches("0.0.0.0:").parse().ok()) == Some(*number)
+        };
+        let says_so = |text: &str| {
+            text.lines().filter_map(|it| it.split('#').next()).flat_map(|it| it.split(['{', ';'])).any(listens)
+        };
+        container.image().is_some_and(is_nginx)
+            && self
+                .mounted_files(container)
+                .iter()
+                .any(|it| it.path.starts_with("/etc/nginx/") && says_so(&it.text.value))
     }
 
     /// The regular containers that may listen on a number that none declares: those that are probed on it, else those

@@ -76,6 +76,15 @@ impl Cluster<'_> {
         services.find(|it| it.publishes_not_ready().is_none() && hosts().any(|host| host == it.object.name()))
     }
 
+    /// Whether the members of a group that votes are created one by one, each once the last one is Ready.
+    pub fn starts_voters_in_turn(&self, workload: WorkloadRef<'_>) -> bool {
+        let policy = &workload.pod_management_policy;
+        workload.is_stateful()
+            && (policy.is_absent() || policy.known().is_some_and(|it| it != "Parallel"))
+            && self.replicas_of(workload).lowest > Some(1)
+            && self.may_vote(workload)
+    }
+
     /// The Service by which the pods of a StatefulSet find one another, where it only names those that are Ready.
     pub fn hides_unready_peers<'c>(&'c self, workload: WorkloadRef<'c>) -> Option<Of<'c, Service>> {
         let name = workload.service_name.known().filter(|_| self.replicas_of(workload).lowest > Some(1))?;

@@ -292,7 +292,14 @@ impl Cluster<'_> {
         let is_guarded = self.budgets_of(workload).next().is_some();
         let guard = if is_guarded { "" } else { ", and guard them with a PodDisruptionBudget" };
         let room = self.room_in_quota(workload);
-        let first = if self.migrates(workload) { "; first make sure that only one migrates at a time" } else { "" };
+        let is_wary = self.strategy_of(workload) == StrategyKind::Recreate && self.may_have_one_ready(workload);
+        let first = if is_wary || self.has_only_leader_ready(workload) {
+            "; first make sure that pods which do not lead get Ready, too"
+        } else if self.migrates(workload) {
+            "; first make sure that only one migrates at a time"
+        } else {
+            ""
+        };
         let pods = self.fewest_to_lose_one(workload);
         let takes_all = self.strategy_of(workload) == StrategyKind::Recreate
             || self.rollout_at(workload, pods).is_some_and(|numbers| numbers.available() == 0);

@@ -83,7 +83,11 @@ impl Merge<'_> {
             None => match (of_other_kind(objects, kind, name), near()) {
                 (Some(other), _) => {
                     let related = Some((other.place(), "this has its name".to_owned()));
-                    let rest = if fits(other, patch) { "" } else { ", and the patch anew: that has other fields" };
+                    let rest = if fits(other, patch) {
+                        ", if that object can bear the change"
+                    } else {
+                        ", and the patch anew: that has other fields"
+                    };
                     help(Problem { related, ..problem }, format!("write `kind: {}` in `target`{rest}", other.kind()))
                 }
                 (None, Some(near)) => {

@@ -86,10 +86,7 @@ fn source<'s>(objects: &mut [Object<'s>], replacement: &Node<'s>) -> Result<Node
         let problem = Problem { related: Some((object.place(), "it is this one".to_owned())), ..problem };
         let inside =
             if object.is_generated() { "; no path leads into one of `files`: use `envs` or `literals`" } else { "" };
-        help(
-            problem,
-            &format!("correct the path; a key with dots in it needs brackets, as in `data.[db.host]`{inside}"),
-        )
+        help(problem, format!("correct the path; a key with dots in it needs brackets, as in `data.[db.host]`{inside}"))
     })?;
     let Some(options) = field(source, "options") else { return Ok(value.clone()) };
     let Some(delimiter) = text(options, "delimiter") else { return Ok(value.clone()) };

@@ -295,6 +295,8 @@ impl Carrier<'_> {
                 } else {
                     is_here
                         && (!OF_CONTAINERS.contains(&&*offer.adds) || follows(text, place, offer.template))
+                        && (rule != "database-without-volume"
+                            || !offer.message.to_ascii_lowercase().contains("configur"))
                         && !(offer.adds == "lifecycle" && only_starts(text, offer.template))
                 }
         };

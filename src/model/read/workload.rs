@@ -62,7 +62,7 @@ pub(super) fn workload(kind: WorkloadKind, object: &Fields<'_, '_>, metadata: &M
         spec: Some(spec.place()),
         replicas: spec.int("replicas"),
         usual_replicas: None,
-        is_sole: spec.get("replicas").is_some_and(|it| forbids_more(it.node.whole_text(), it.key.start)),
+        is_sole: is_said_to_be_sole(&spec),
         selector: match kind {
             WorkloadKind::ReplicationController | WorkloadKind::DeploymentConfig => plain_selector(&spec, "selector"),
             _ => selector(job.as_ref().unwrap_or(&spec), "selector"),
@@ -100,6 +100,16 @@ pub(super) fn workload(kind: WorkloadKind, object: &Fields<'_, '_>, metadata: &M
         misplaced: misplaced(kind, &spec, strategy.fields.as_ref()),
         strategy: strategy.read,
     }
+}
+
+/// Whether a comment forbids a second pod: at `replicas`, or as the reason for `Recreate`.
+fn is_said_to_be_sole(spec: &Fields<'_, '_>) -> bool {
+    let Some(replicas) = spec.get("replicas") else { return false };
+    let recreate = spec.get("strategy").and_then(|strategy| {
+        let kind = strategy.node.get("type").filter(|it| it.value.as_str() == Some("Recreate"))?;
+        Some([strategy.key.start, kind.key_span.start])
+    });
+    recreate.into_iter().flatten().chain([replicas.key.start]).any(|at| forbids_more(replicas.node.whole_text(), at))
 }
 
 /// The names of `volumeClaimTemplates`; one that is unknown for what is no such list.
