@@ -36,8 +36,8 @@ pub fn is_custom(group: &str) -> bool {
 /// Kinds that make, select, guard or scale pods, lead to them, or change them, in any group. Sorted.
 #[rustfmt::skip]
 const RELEVANT: &[&str] = &[
-    "APIService", "Application", "ApplicationSet", "Canary", "CloneSet", "Component", "CronJob", "DaemonSet", "Deployment", "DeploymentConfig", "GRPCRoute", "Gateway", "GitRepository", "HTTPRoute",
-    "HTTPScaledObject", "HorizontalPodAutoscaler", "Ingress", "Job", "Kustomization", "LimitRange", "MutatingWebhookConfiguration", "Namespace", "PersistentVolume", "PersistentVolumeClaim", "Pod", "PodDisruptionBudget",
+    "APIService", "Application", "ApplicationSet", "Canary", "CloneSet", "Component", "CronJob", "DaemonSet", "Deployment", "DeploymentConfig", "GRPCRoute", "Gateway", "GitRepository", "HTTPProxy", "HTTPRoute",
+    "HTTPScaledObject", "HorizontalPodAutoscaler", "Ingress", "IngressRoute", "Job", "Kustomization", "LimitRange", "MutatingWebhookConfiguration", "Namespace", "PersistentVolume", "PersistentVolumeClaim", "Pod", "PodDisruptionBudget",
     "PriorityClass", "ReplicaSet", "ReplicationController", "ResourceQuota", "Rollout", "Route", "ScaledObject", "Service", "ServiceMonitor", "StatefulSet", "StorageClass", "TCPRoute",
     "TLSRoute", "TargetGroupBinding", "UDPRoute", "VMServiceScrape", "ValidatingWebhookConfiguration", "VerticalPodAutoscaler", "VirtualService",
 ];
@@ -52,6 +52,7 @@ pub(super) enum Kind {
     GatewayRoute,
     OpenShiftRoute,
     VirtualService,
+    ProxyRoute,
     TargetGroupBinding,
     Budget,
     HorizontalAutoscaler,
@@ -105,6 +106,9 @@ impl Kind {
             }
             ("" | "route.openshift.io", "Route") => Self::OpenShiftRoute,
             ("networking.istio.io", "VirtualService") => Self::VirtualService,
+            ("traefik.io" | "traefik.containo.us", "IngressRoute") | ("projectcontour.io", "HTTPProxy") => {
+                Self::ProxyRoute
+            }
             ("elbv2.k8s.aws" | "eks.amazonaws.com", "TargetGroupBinding") => Self::TargetGroupBinding,
             ("policy", "PodDisruptionBudget") => Self::Budget,
             ("autoscaling", "HorizontalPodAutoscaler") => Self::HorizontalAutoscaler,

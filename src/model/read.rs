@@ -312,6 +312,7 @@ fn rules(kind: Kind) -> (Schema, &'static Mapping) {
         | Kind::GatewayRoute
         | Kind::OpenShiftRoute
         | Kind::VirtualService
+        | Kind::ProxyRoute
         | Kind::TargetGroupBinding
         | Kind::ScaledObject
         | Kind::HttpScaledObject
@@ -404,6 +405,7 @@ fn body(kind: Kind, object: &Fields<'_, '_>, metadata: &Metadata, api_version: &
         Kind::GatewayRoute => Body::Route(service::gateway_route(object)),
         Kind::OpenShiftRoute => Body::Route(service::openshift_route(object)),
         Kind::VirtualService => Body::Route(service::virtual_service(object)),
+        Kind::ProxyRoute => Body::Route(service::proxy_route(object)),
         Kind::TargetGroupBinding => Body::Route(service::target_group_binding(object)),
         Kind::Budget => Body::Budget(Box::new(scaling::budget(object, api_version))),
         Kind::HorizontalAutoscaler => Body::Autoscaler(Box::new(scaling::horizontal(object, metadata, api_version))),

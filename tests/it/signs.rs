@@ -174,10 +174,56 @@ fn a_template_of_an_application_names_a_folder_too() {
     let orders = folders.clone().map(|folder| order(&folder[5..], &folder)).collect::<String>();
     let shops: Vec<String> = folders.map(|folder| folder + "/tide.yaml").collect();
     let broken = TIDE.replace("replicas: 1", "replicas: one");
-    for (path, severity) in [("apps/ebb", "error"), ("apps/flood", "info")] {
+    for (path, severity) in [("apps/ebb", "error"), ("apps", "error"), ("apps/flood", "info")] {
         let template = order("{{ .Chart.Name }}-ebb", path);
         let mut files = vec![("orders.yaml", &*orders), ("more/ebb.yaml", &template), ("apps/ebb/ebb.yaml", &broken)];
         files.extend(shops.iter().map(|path| (path.as_str(), TIDE)));
         assert_eq!(first_finding("wrong-type", &files)["severity"], severity);
+    }
+}
+
+/// How Traefik leads clients to `tide`.
+fn route_of_traefik(host: &str) -> String {
+    format!(
+        "apiVersion: traefik.io/v1alpha1\nkind: IngressRoute\nmetadata: {{name: tide}}\nspec:\n  routes:\n    \
+         - match: Host(`{host}`) && PathPrefix(`/api`)\n      services: [{{name: tide, port: 8080}}]\n"
+    )
+}
+
+#[test]
+fn clients_come_by_traefik_unless_its_host_is_one_at_home() {
+    for (host, severity) in [("tide.shop.net", "warning"), ("tide.lan", "info")] {
+        let files = [("production/tide.yaml", TIDE), ("production/route.yaml", &route_of_traefik(host))];
+        assert_eq!(first_finding("single-replica", &files)["severity"], severity, "{host}");
+    }
+}
+
+#[test]
+fn several_public_pods_in_production_count_among_many_single_ones() {
+    let tide = TIDE.replace("replicas: 1", "replicas: 2").replace("lifecycle", "# lifecycle");
+    let other = |number| tide.replace("replicas: 2", "replicas: 1").replace("tide", &format!("ebb-{number}"));
+    let all = [tide.clone(), route_of_traefik("tide.shop.net")].into_iter().chain((0..12).map(other));
+    let text = all.collect::<Vec<_>>().join("---\n");
+    for (path, severity) in [("production/all.yaml", "warning"), ("k8s/all.yaml", "info")] {
+        assert_eq!(first_finding("missing-prestop-delay", &[(path, &text)])["severity"], severity, "{path}");
+    }
+}
+
+#[test]
+fn a_folder_that_flux_finds_or_a_set_names_is_not_left_over() {
+    let flux = "apiVersion: kustomize.toolkit.fluxcd.io/v1\nkind: Kustomization\nmetadata: {name: apps}\n\
+                spec: {path: ./PATH, sourceRef: {kind: GitRepository, name: flux-system}}\n";
+    let set = "apiVersion: argoproj.io/v1alpha1\nkind: ApplicationSet\nmetadata: {name: apps}\nspec:\n  \
+               generators: [{list: {elements: [{name: ebb}]}}]\n  template:\n    metadata: {name: '{{name}}'}\n    \
+               spec: {source: {repoURL: 'https://git.shop.net/shop', path: './PATH/{{name}}'}}\n";
+    for (told, path, severity) in [(flux, "apps", "error"), (set, "apps", "error"), (flux, "others", "info")] {
+        let files = [
+            ("first.yaml", &*order("tide", "tide")),
+            ("second.yaml", &told.replace("PATH", path)),
+            ("tide/kustomization.yaml", "resources: [tide.yaml]\n"),
+            ("tide/tide.yaml", TIDE),
+            ("apps/ebb/kustomization.yaml", "resources: [ebb.yaml]\n"),
+        ];
+        assert_eq!(first_finding("kustomization-refused", &files)["severity"], severity, "{told}");
     }
 }

@@ -41,7 +41,7 @@ impl LostPort<'_> {
             None => matches!(port.port.known(), Some(443 | 8443)),
         };
         let mut annotations = self.route.object.metadata.annotations.entries.iter();
-        ["Ingress", "HTTPRoute"].contains(&self.route.object.kind.value.as_str())
+        ["Ingress", "HTTPRoute", "HTTPProxy"].contains(&self.route.object.kind.value.as_str())
             && self.meant.is_some_and(is_for_tls)
             && !annotations.any(|it| it.key.ends_with("/backend-protocol") || it.key.ends_with("/ssl-passthrough"))
     }
@@ -182,7 +182,8 @@ fn protocol_of(route: &Object) -> Option<&'static str> {
 
 /// Whether a port may understand the clients of a route, by its name.
 fn speaks_with(route: &Object, port: &ServicePort) -> bool {
-    let is_for_http = ["Ingress", "HTTPRoute", "GRPCRoute"].contains(&route.kind.value.as_str());
+    let is_for_http =
+        ["Ingress", "HTTPRoute", "GRPCRoute", "HTTPProxy", "IngressRoute"].contains(&route.kind.value.as_str());
     !is_for_http || !port.name.known().is_some_and(|name| is_other_protocol(name) || is_for_keepers(name))
 }
 

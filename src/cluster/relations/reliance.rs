@@ -388,7 +388,13 @@ impl Cluster<'_> {
             };
             Some(Reliance::new(kind.place(), format!("{} {sign}", service.title())))
         })?;
-        (!self.has_modest_owner()).then_some(found)
+        // Who asks for little has a reason to ask for several pods here.
+        let stands_out = || {
+            self.owner.demand == Demand::Little
+                && self.is_of_production(workload.object)
+                && self.replicas_of(workload).lowest > Some(1)
+        };
+        (!self.has_modest_owner() || stands_out()).then_some(found)
     }
 }
 

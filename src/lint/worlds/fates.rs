@@ -245,7 +245,7 @@ impl Worlds {
             let is_called = || called.has(folder) && !folder.ends_with(SAMPLES);
             if orders_of.is_to_be_copied(folder) && !delivered.contains(folder) && !is_called() {
                 copied.insert(folder.clone());
-            } else if delivered.contains(folder) || orders_of.may_be_meant(folder) {
+            } else if delivered.contains(folder) || self.is_written_for_flux(folder) || orders_of.may_be_meant(folder) {
                 neglected.told.extend(inputs);
             } else if beside.contains(folder_of(folder)) && !is_called()
                 || orders_of.is_applied_in_pieces(folder, inputs.len() < 2)

@@ -66,7 +66,7 @@ impl Sets {
         let sets = file.objects.iter().filter(|object| is_set(object));
         for release in found {
             let Some(set) = sets.clone().find(|set| set.span.contains(release.chart.place)) else { continue };
-            let path = release.chart.path.trim_matches('/');
+            let path = release.chart.path.trim_start_matches("./").trim_matches('/');
             if path.contains("{{") || !release.lacks.is_empty() {
                 let open = || Pattern::new(top, if path.contains("{{") { path } else { "" });
                 self.open.push(open());

@@ -138,6 +138,20 @@ pub(super) fn openshift_route(object: &Fields<'_, '_>) -> Route {
     Route { backends, hosts, pod_port, ..Route::default() }
 }
 
+/// Traefik's IngressRoute and Contour's HTTPProxy, which only differ in where they have their hosts.
+pub(super) fn proxy_route(object: &Fields<'_, '_>) -> Route {
+    let Some(spec) = object.fields("spec", &CUSTOM) else { return Route::default() };
+    let rules = spec.each("routes", &CUSTOM);
+    let references = rules.iter().flat_map(|rule| rule.each("services", &CUSTOM));
+    let backends = references.filter_map(|fields| service_reference(&fields)).collect();
+    let matches = || rules.iter().filter_map(|rule| rule.get("match")?.node.as_str());
+    let lists = matches().flat_map(|it| it.split("Host(").skip(1)).filter_map(|it| it.split(')').next());
+    let named = lists.flat_map(|list| list.split(',')).map(|host| host.trim_matches([' ', '`', '"']));
+    let own = spec.fields("virtualhost", &CUSTOM).and_then(|it| it.text("fqdn").known().cloned());
+    let hosts = named.filter(|host| !placeholder::in_text(host)).map(str::to_owned).chain(own).collect();
+    Route { backends, hosts, has_metrics: matches().any(|it| it.contains("`/metrics")), ..Route::default() }
+}
+
 /// A reference whose kind is Service unless it says something else.
 fn service_reference(fields: &Fields<'_, '_>) -> Option<Backend> {
     let kind = fields.text("kind");
