@@ -167,10 +167,13 @@ impl Baseline {
             let entries = field.and_then(|field| by_field.get(&field)).into_iter().flatten();
             // Which release a finding in a chart is called after depends on which ones there are.
             let renamed = names.get(number).filter(|_| one.built.as_ref().is_some_and(|built| built.is_chart));
-            let meant = entries.filter(|(at, entry)| {
-                entry.is_of_built(one, sources, &ground.folder)
-                    || !met.contains(at) && renamed.is_some_and(|name| entry.differs_in_name(name))
+            // Entries have the field as it is written, and most templates have none.
+            let alike = renamed.and_then(|name| by_field.get(&(one.rule.id, name.path.clone()))).into_iter().flatten();
+            let alike = alike.filter(|(at, entry)| {
+                !met.contains(at)
+                    && renamed.is_some_and(|name| entry.differs_in_name(name) || entry.has_left_definition(name))
             });
+            let meant = entries.filter(|(_, entry)| entry.is_of_built(one, sources, &ground.folder)).chain(alike);
             if let Some((entry, _)) = meant.min_by_key(|(entry, _)| met.contains(entry)) {
                 known.insert(number, *entry);
                 met.insert(*entry);

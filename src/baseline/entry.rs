@@ -85,6 +85,11 @@ impl Entry {
             && (self.container == other.container || [self, other].iter().all(|it| it.object.contains(&it.container)))
     }
 
+    /// Whether it is in a chart's file of definitions, and another one is the same anywhere else.
+    pub(super) fn has_left_definition(&self, other: &Self) -> bool {
+        self.file.rsplit('/').next().is_some_and(|name| name.starts_with('_')) && self.anywhere() == other.anywhere()
+    }
+
     /// What is wrong with it, in one sentence.
     pub(super) fn check(&self, version: u32) -> Result<(), String> {
         match &self.severity {
