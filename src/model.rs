@@ -63,7 +63,7 @@ pub use service::{
     Route, Service, ServiceMonitor, ServicePort, StorageClass,
 };
 pub(crate) use service::{names_file_system, never_attaches};
-pub(crate) use sole::forbids_more;
+pub(crate) use sole::{forbids_more, recreates_for_one};
 pub(crate) use spelling::{HARMLESS, LASTING, typing_mistakes};
 pub use webhook::{Webhook, WebhookRule};
 pub use workload::{BlueGreen, Canary, Misplaced, Rolling, Strategy, Workload, WorkloadKind};

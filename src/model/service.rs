@@ -69,7 +69,9 @@ pub struct Route {
     pub hosts: Vec<String>,
     /// Whether the first of them is for whatever no rule is about, and called `backend` as before `networking.k8s.io/v1`.
     pub has_old_default: bool,
-    /// Whether an Ingress has a path `/metrics`.
+    /// Whether its kind says that Traefik or Contour serves it.
+    pub is_of_proxy: bool,
+    /// Whether it has a path `/metrics`.
     pub has_metrics: bool,
     /// `spec.ingressClassName` of an Ingress.
     pub class: Field<String>,
@@ -98,6 +100,11 @@ pub struct Gateway {
 }
 
 impl Route {
+    /// Whether it is for a proxy's own pages and redirects, as far as can be seen.
+    pub(crate) fn ends_at_proxy(&self) -> bool {
+        self.is_of_proxy && self.backends.is_empty()
+    }
+
     /// Whether it leads nobody to the pods but whoever works on the machine that they run on.
     pub fn is_on_own_machine(&self) -> bool {
         let is_own = |host: &String| host == "localhost" || host.ends_with(".localhost");

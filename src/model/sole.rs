@@ -51,17 +51,30 @@ const GAP: usize = 3;
 
 /// Whether a comment says that there may be one pod only: behind an offset of a text, or right above its line.
 pub(crate) fn forbids_more(text: &str, at: u32) -> bool {
+    forbids(&comment_at(text, at))
+}
+
+/// The same of one that gives the reason for `Recreate`. Where old and new pods must not meet, there may still be several.
+pub(crate) fn recreates_for_one(text: &str, at: u32) -> bool {
+    let comment = comment_at(text, at);
+    forbids(&comment) && !words(&comment).any(|word| ["overlap", "schema", "version", "versions"].contains(&word))
+}
+
+fn comment_at(text: &str, at: u32) -> String {
     /// How far a comment may be, in bytes: all of a file may be on one line.
     const REACH: usize = 1024;
-    let Some((before, behind)) = text.split_at_checked(at as usize) else { return false };
+    let Some((before, behind)) = text.split_at_checked(at as usize) else { return String::new() };
     let before = before.get(before.ceil_char_boundary(before.len().saturating_sub(REACH))..).unwrap_or("");
     let behind = behind.get(..behind.floor_char_boundary(REACH)).unwrap_or("");
     let above = before.rsplit('\n').skip(1).map_while(|line| line.trim_start().strip_prefix('#'));
     let own = behind.lines().next().and_then(|line| Some(line.split_once(" #")?.1));
     let mut lines: Vec<&str> = own.into_iter().chain(above).collect();
     lines.reverse();
-    let comment = lines.join(" ").to_lowercase();
-    let may_invite = words(&comment).any(|word| INVITING.contains(&word));
+    lines.join(" ").to_lowercase()
+}
+
+fn forbids(comment: &str) -> bool {
+    let may_invite = words(comment).any(|word| INVITING.contains(&word));
     comment.split(['.', ',', ';', ':', '!', '(', ')']).any(|clause| {
         let words: Vec<&str> = words(clause).collect();
         let says = |pattern: &&str| {

@@ -362,12 +362,11 @@ fn a_switch_for_more_than_a_probe_is_not_proposed() {
 }
 
 #[test]
-fn no_second_pod_is_proposed_that_the_chart_refuses() {
+fn help_knows_that_the_chart_refuses_a_second_pod() {
     let Some((project, write)) = chart(1, false) else { return };
     advises(&project, "single-replica", "`replicas: 2`");
     write("charts/web/templates/check.yaml", "{{ if gt (int .Values.replicas) 1 }}{{ fail \"one pod\" }}{{ end }}\n");
-    let report = report(project.path(), &["--isolated", "--select", "single-replica"]).to_string();
-    assert!(report.contains("the chart refuses more than one pod"), "{report}");
+    advises(&project, "single-replica", "without the chart's `fail`");
 }
 
 #[test]
@@ -384,6 +383,12 @@ fn a_definition_that_only_passes_values_on_is_no_place() {
         let report = report(project.path(), &["--isolated", "--select", "prestop-tcp-socket"]);
         assert_eq!(report["diagnostics"][0]["file"], format!("charts/web/templates/{file}"));
     }
+    let run = |option| {
+        crate::cli::lameduck(project.path(), &["--isolated", "--baseline=known.json", option]).output().unwrap()
+    };
+    assert!(run("--write-baseline").status.success());
+    write("charts/web/templates/_helpers.tpl", "{{ define \"render\" }}{{ toYaml . }}{{ end }}\n");
+    assert!(run("--fail-on=info").status.success());
 }
 
 #[test]

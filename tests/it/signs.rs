@@ -227,3 +227,37 @@ fn a_folder_that_flux_finds_or_a_set_names_is_not_left_over() {
         assert_eq!(first_finding("kustomization-refused", &files)["severity"], severity, "{told}");
     }
 }
+
+#[test]
+fn the_dashboard_of_traefik_makes_no_home_lab() {
+    let own = route_of_traefik("traefik.localhost").replace("tide, port: 8080", "api@internal, kind: TraefikService");
+    let files = [("k8s/tide.yaml", &*TIDE.replace("replicas: 1", "replicas: 3")), ("k8s/route.yaml", &own)];
+    assert_eq!(first_finding("missing-pdb", &files)["severity"], "warning");
+}
+
+#[test]
+fn nothing_is_fixed_in_a_folder_that_is_called_generated() {
+    let tide = TIDE.replace("replicas: 1", "replicas: 3");
+    for (path, has_fix) in [("k8s/tide.yaml", true), ("k8s/generated/tide.yaml", false)] {
+        assert_eq!(first_finding("missing-pdb", &[(path, &tide)])["fix"].is_object(), has_fix, "{path}");
+    }
+}
+
+#[test]
+fn overlays_with_labels_of_their_own_each_need_their_selector() {
+    let spread = "      topologySpreadConstraints:\n        - {maxSkew: 1, topologyKey: kubernetes.io/hostname, \
+                  whenUnsatisfiable: ScheduleAnyway, labelSelector: {matchLabels: {part: old}}}\n      containers:";
+    let tide = TIDE.replace("replicas: 1", "replicas: 3").replace("      containers:", spread);
+    let overlay =
+        |part| format!("resources: [../base]\nlabels: [{{includeTemplates: true, pairs: {{part: {part}}}}}]\n");
+    for (part, differs) in [("us", true), ("eu", false)] {
+        let files = [
+            ("base/kustomization.yaml", "resources: [tide.yaml]\n"),
+            ("base/tide.yaml", &tide),
+            ("eu/kustomization.yaml", &overlay("eu")),
+            ("us/kustomization.yaml", &overlay(part)),
+        ];
+        let found = first_finding("spread-selector-mismatch", &files);
+        assert_eq!(found["help"].as_str().unwrap().contains("in each overlay"), differs, "{found}");
+    }
+}

@@ -1,7 +1,7 @@
 //! Whether two pods of a workload may run at once: beside one another for good, or while one replaces the other.
 
 use crate::cluster::platform::stores::{Data, Store};
-use crate::cluster::{Cluster, Distance, HeldClaim, Of, StrategyKind, WorkloadRef};
+use crate::cluster::{BY_CHART, Cluster, Distance, HeldClaim, Of, StrategyKind, WorkloadRef};
 use crate::model::{Amount, Object, PodSpec, Service, Spanned, Storage, Volume, WorkloadKind};
 use crate::source::Span;
 
@@ -104,6 +104,9 @@ impl<'c> Obstacle<'c> {
             Need::Lead => "with leader election",
             Need::Volume | Need::Mode => "if pods on several nodes may write to its volume",
             Need::State => "if its pods share their state",
+            Need::Other if self.why == BY_CHART => {
+                "if two pods may run at once, and without the chart's `fail` for that"
+            }
             Need::Name | Need::Other | Need::Turn => "if two pods may run at once",
         }
     }

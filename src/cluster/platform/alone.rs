@@ -9,6 +9,8 @@ use crate::source::Span;
 
 /// Why a workload gets no second pod.
 pub(crate) const BY_COMMENT: &str = "a comment wants one pod only";
+/// Another reason for that.
+pub(crate) const BY_CHART: &str = "the chart refuses more than one pod";
 
 /// Flags and variables by which controllers elect a leader, as letters alone.
 const ELECTION: &[&str] = &["leaderelect", "enableleaderelection", "leaderelection", "leaderelectionenabled"];

@@ -253,20 +253,15 @@ fn direct(annotations: &Labels) -> Option<(&Label, bool)> {
 
 fn is_alb(route: Of<'_, Route>) -> bool {
     let class = class_of(route).unwrap_or("alb");
-    !is_of_proxy(route)
+    !route.is_of_proxy
         && (class.contains("alb") || !OTHER_INGRESS_CLASSES.iter().any(|other| class.contains(&other.name)))
-}
-
-/// Whether its kind says that a proxy in the cluster serves a route.
-fn is_of_proxy(route: Of<'_, Route>) -> bool {
-    ["HTTPProxy", "IngressRoute"].contains(&route.object.kind.value.as_str())
 }
 
 /// Whether a route may be one for GKE, whose controller takes Ingresses without a class, too.
 /// Source: <https://cloud.google.com/kubernetes-engine/docs/concepts/ingress#gke-ingress-controller-behavior>
 fn is_of_google(route: Of<'_, Route>) -> bool {
     route.object.kind.value != "VirtualService"
-        && !is_of_proxy(route)
+        && !route.is_of_proxy
         && class_of(route).is_none_or(|class| class.starts_with("gce"))
 }
 

@@ -41,7 +41,7 @@ impl LostPort<'_> {
             None => matches!(port.port.known(), Some(443 | 8443)),
         };
         let mut annotations = self.route.object.metadata.annotations.entries.iter();
-        ["Ingress", "HTTPRoute", "HTTPProxy"].contains(&self.route.object.kind.value.as_str())
+        ["Ingress", "HTTPRoute", "HTTPProxy", "IngressRoute"].contains(&self.route.object.kind.value.as_str())
             && self.meant.is_some_and(is_for_tls)
             && !annotations.any(|it| it.key.ends_with("/backend-protocol") || it.key.ends_with("/ssl-passthrough"))
     }

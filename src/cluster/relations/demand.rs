@@ -81,6 +81,7 @@ pub(in crate::cluster) fn is_reached_at_home<'o>(objects: impl Iterator<Item = &
     let mut is_found = false;
     for object in objects {
         match &object.body {
+            Body::Route(route) if route.ends_at_proxy() => {}
             Body::Route(route) if route.is_at_home() => is_found = true,
             Body::Route(_) => return false,
             Body::Service(service) if service.has_balancer() => return false,

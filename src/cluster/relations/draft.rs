@@ -17,7 +17,7 @@ pub(super) fn has_no_address(tellers: &Tellers<'_>, purposes: &Purposes) -> bool
     for object in &tellers.ways_in {
         let is_real = match &object.body {
             Body::Route(_) if object.kind.value == "VirtualService" => continue,
-            Body::Route(route) if route.is_at_home() => continue,
+            Body::Route(route) if route.is_at_home() || route.ends_at_proxy() => continue,
             Body::Route(Route { hosts, .. }) => hosts.is_empty() || !hosts.iter().all(|host| is_of_example(host)),
             Body::Service(service) if service.has_balancer() => true,
             _ => continue,

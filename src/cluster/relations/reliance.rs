@@ -388,7 +388,7 @@ impl Cluster<'_> {
             };
             Some(Reliance::new(kind.place(), format!("{} {sign}", service.title())))
         })?;
-        // Who asks for little has a reason to ask for several pods here.
+        // Where nearly all have one pod, several in production are a choice.
         let stands_out = || {
             self.owner.demand == Demand::Little
                 && self.is_of_production(workload.object)

@@ -7,7 +7,7 @@ use foldhash::{HashMap, HashSet};
 
 use super::shared::Shared;
 use super::{ASK_FOR_BUDGET, Instance};
-use crate::cluster::{BY_COMMENT, is_kustomization};
+use crate::cluster::{BY_CHART, BY_COMMENT, is_kustomization};
 use crate::compose::helm::{Patch, patches_in, refuses_several};
 use crate::compose::places::Piece;
 use crate::compose::{Remark, Rendering};
@@ -148,7 +148,7 @@ impl<'w> Carrier<'w> {
 
     /// Who forbids a second pod where a number of replicas was decided, in words.
     pub(super) fn forbids_more(&self, replicas: Span) -> Option<&'static str> {
-        let by_chart = self.fails_with_more(replicas).then_some("the chart refuses more than one pod");
+        let by_chart = self.fails_with_more(replicas).then_some(BY_CHART);
         by_chart.or_else(|| self.has_comment_against_more(replicas).then_some(BY_COMMENT))
     }
 

@@ -2,7 +2,7 @@
 
 use crate::compose::helm::values_in;
 use crate::source::Span;
-use crate::yaml::document_at;
+use crate::yaml::{document_at, indentation};
 
 /// The key of the values that a template prints as the whole strategy of the workload at a place.
 pub(super) fn of_strategy(template: &str, place: Span) -> Option<&str> {
@@ -16,7 +16,15 @@ pub(super) fn of_field<'t>(template: &'t str, place: Span, field: &str) -> Optio
     let (before, here) = template.split_at_checked((place.start as usize).checked_sub(1)?)?;
     let only = || document(template, place)?.split_once(&field).filter(|(_, after)| !after.contains(&field));
     let (before, after) = here.strip_prefix(&field).map(|after| (before, after)).or_else(only)?;
-    printed(before, after).map(|(_, key)| key)
+    printed(before, after).map(|(_, key)| key).filter(|_| !ends_in_probe(before))
+}
+
+/// Whether a field behind a text is one of a probe, which has a grace period of its own.
+fn ends_in_probe(text: &str) -> bool {
+    let mut lines = text.rsplit('\n');
+    let depth = lines.next().map_or(0, str::len);
+    let mut fields = lines.filter(|line| line.contains(':') && !line.trim_start().starts_with(['{', '#']));
+    fields.find(|line| indentation(line) < depth).is_some_and(|line| line.contains("Probe:"))
 }
 
 fn document(template: &str, place: Span) -> Option<&str> {
@@ -50,6 +58,13 @@ mod tests {
         assert_eq!(key("{{- with .Values.update }}\n  strategy:\n    {{- toYaml . | nindent 4 }}"), Some("update"));
         assert_eq!(key("{{ else }}\n  strategy:\n{{- end }}\n{{ toYaml .Values.update | indent 4 }}"), Some("update"));
         assert_eq!(key("spec:\n  strategy:\n    type: {{ .Values.update }}"), None);
+    }
+
+    #[test]
+    fn a_field_of_a_probe_is_not_that_of_the_pod() {
+        let key = |template| of_field(template, Span::new(SourceId(0), 1, 2), "grace");
+        assert_eq!(key("spec:\n  livenessProbe:\n    grace: {{ .Values.wait }}"), None);
+        assert_eq!(key("spec:\n  livenessProbe:\n  grace: {{ .Values.wait }}"), Some("wait"));
     }
 
     #[test]

@@ -109,7 +109,9 @@ impl Carrier<'_> {
             Some(key) => help.replacen(" in `strategy`", &format!(" in `{key}` of the chart's values"), 1),
             None => help,
         };
-        let help = self.with_other_name(&help, place, related).unwrap_or(help);
+        // The grace period of a probe is not that of its pod.
+        let help =
+            self.with_other_name(&help, place, related).filter(|_| !rule.contains("probe-grace")).unwrap_or(help);
         if let Some((path, line)) = help.contains(GRACE).then(|| self.follower_of_grace(template, origin)).flatten() {
             return noted(
                 &help,
@@ -295,8 +297,7 @@ impl Carrier<'_> {
                 } else {
                     is_here
                         && (!OF_CONTAINERS.contains(&&*offer.adds) || follows(text, place, offer.template))
-                        && (rule != "database-without-volume"
-                            || !offer.message.to_ascii_lowercase().contains("configur"))
+                        && !(rule == "database-without-volume" && is_for_settings(&offer.message))
                         && !(offer.adds == "lifecycle" && only_starts(text, offer.template))
                 }
         };
@@ -317,6 +318,11 @@ impl Carrier<'_> {
 fn is_for_data(switch: &str) -> bool {
     let switch = switch.to_ascii_lowercase();
     switch.contains("persist") && !["backup", "logs"].iter().any(|word| switch.contains(word))
+}
+
+/// Whether it is called after settings, and not after those data.
+fn is_for_settings(switch: &str) -> bool {
+    switch.to_ascii_lowercase().contains("configur") && !is_for_data(switch)
 }
 
 /// Whether a switch is called after a probe. Another one, such as `clustered`, does more than to add it.

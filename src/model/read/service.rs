@@ -143,13 +143,20 @@ pub(super) fn proxy_route(object: &Fields<'_, '_>) -> Route {
     let Some(spec) = object.fields("spec", &CUSTOM) else { return Route::default() };
     let rules = spec.each("routes", &CUSTOM);
     let references = rules.iter().flat_map(|rule| rule.each("services", &CUSTOM));
-    let backends = references.filter_map(|fields| service_reference(&fields)).collect();
+    // `api@internal` is Traefik's own.
+    let backends = references.filter_map(|it| service_reference(&it)).filter(|it| !it.service.contains('@')).collect();
     let matches = || rules.iter().filter_map(|rule| rule.get("match")?.node.as_str());
     let lists = matches().flat_map(|it| it.split("Host(").skip(1)).filter_map(|it| it.split(')').next());
     let named = lists.flat_map(|list| list.split(',')).map(|host| host.trim_matches([' ', '`', '"']));
     let own = spec.fields("virtualhost", &CUSTOM).and_then(|it| it.text("fqdn").known().cloned());
     let hosts = named.filter(|host| !placeholder::in_text(host)).map(str::to_owned).chain(own).collect();
-    Route { backends, hosts, has_metrics: matches().any(|it| it.contains("`/metrics")), ..Route::default() }
+    Route {
+        backends,
+        hosts,
+        is_of_proxy: true,
+        has_metrics: matches().any(|it| it.contains("`/metrics")),
+        ..Route::default()
+    }
 }
 
 /// A reference whose kind is Service unless it says something else.
@@ -162,7 +169,8 @@ fn service_reference(fields: &Fields<'_, '_>) -> Option<Backend> {
     let named = backend(fields.text("name"), fields.text("namespace").known().cloned())?;
     // No client is sent to it.
     let is_idle = fields.int("weight").known() == Some(&0);
-    Some(if is_idle { named } else { Backend { port: fields.port("port"), ..named } })
+    let may_be_other = fields.text("namespace").is_unknown();
+    Some(if is_idle || may_be_other { named } else { Backend { port: fields.port("port"), ..named } })
 }
 
 /// Istio's VirtualService, as far as its hosts are names of Services.

@@ -13,7 +13,7 @@ use crate::model::fields::{
 };
 use crate::model::{
     BlueGreen, Canary, Field, Label, Labels, Metadata, PodTemplate, Rolling, Spanned, Strategy, Volume, Workload,
-    WorkloadKind, forbids_more,
+    WorkloadKind, forbids_more, recreates_for_one,
 };
 
 /// The names of a kind's spec.
@@ -109,7 +109,8 @@ fn is_said_to_be_sole(spec: &Fields<'_, '_>) -> bool {
         let kind = strategy.node.get("type").filter(|it| it.value.as_str() == Some("Recreate"))?;
         Some([strategy.key.start, kind.key_span.start])
     });
-    recreate.into_iter().flatten().chain([replicas.key.start]).any(|at| forbids_more(replicas.node.whole_text(), at))
+    let text = replicas.node.whole_text();
+    forbids_more(text, replicas.key.start) || recreate.into_iter().flatten().any(|at| recreates_for_one(text, at))
 }
 
 /// The names of `volumeClaimTemplates`; one that is unknown for what is no such list.
