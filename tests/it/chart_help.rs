@@ -304,7 +304,10 @@ fn a_longer_grace_period_is_not_enough_where_another_time_grows_with_it() {
     write("templates/web.yaml", &web("args: ['--wait={{ .Values.graceful }}']"));
     let report = report(chart.path(), &["--isolated", "--select", "missing-prestop-delay"]);
     assert!(
-        report["diagnostics"][0]["help"].as_str().unwrap().ends_with("is `grace` in the chart's values)"),
+        report["diagnostics"][0]["help"]
+            .as_str()
+            .unwrap()
+            .ends_with("45` to the pod (`terminationGracePeriodSeconds` is `grace` in the chart's values)"),
         "{report}"
     );
 }

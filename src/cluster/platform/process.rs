@@ -305,14 +305,16 @@ impl Cluster<'_> {
         // Behind an init the shell is told, and ends without its program, and the container with it.
         let tells_all = |variable: &EnvVar| variable.name == "TINI_KILL_PROCESS_GROUP";
         let has_init = entry.init.is_some() && !process.container.env.iter().any(tells_all);
-        let lacks_dash = process.container.image().is_some_and(|image| has_busybox(image) || is_of_red_hat(image))
-            || process.fails_with_dash();
+        let lacks_dash = || {
+            process.container.image().is_some_and(|image| has_busybox(image) || is_of_red_hat(image))
+                || process.fails_with_dash()
+        };
         match if has_init { entry.child } else { entry.pid1 } {
             Pid1::Shell if process.does_chores() && !serves => (!has_init).then_some(Blocked::BetweenChores),
             Pid1::Shell if entry.frame == Frame::Loop && !serves => Some(Blocked::BetweenRuns),
             Pid1::Shell => Some(Blocked::Always),
             // bash and busybox's ash give way to the last command.
-            Pid1::DependsOnShell if lacks_dash => None,
+            Pid1::DependsOnShell if lacks_dash() => None,
             Pid1::DependsOnShell => matches!(entry.shell.as_deref(), Some("sh" | "dash")).then_some(Blocked::WithDash),
             Pid1::Program | Pid1::Init | Pid1::Exec | Pid1::Unknown => None,
         }

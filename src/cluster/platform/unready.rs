@@ -30,8 +30,8 @@ impl Cluster<'_> {
 
     /// Whether somebody may have to unlock each new pod of a workload.
     pub fn may_start_locked(&self, workload: WorkloadRef<'_>) -> bool {
-        let mut images = self.containers(workload).filter_map(|it| it.container.image());
-        images.any(|image| REACHED_UNREADY.iter().any(|row| row.name == Image::parse(image).name))
+        let mut images = self.containers(workload).filter_map(|it| it.container.image()).map(Image::parse);
+        images.any(|image| REACHED_UNREADY.iter().any(|row| row.name == image.name))
     }
 
     /// Whether pods may get Ready through a Service of theirs: as members of a group, or because they name its address.

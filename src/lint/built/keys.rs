@@ -27,7 +27,8 @@ fn ends_in_probe(text: &str) -> bool {
     fields.find(|line| indentation(line) < depth).is_some_and(|line| line.contains("Probe:"))
 }
 
-fn document(template: &str, place: Span) -> Option<&str> {
+/// The document of a template that a place is in.
+pub(super) fn document(template: &str, place: Span) -> Option<&str> {
     let range = document_at(template, place.start);
     template.get(range.start as usize..range.end as usize)
 }

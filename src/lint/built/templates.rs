@@ -12,7 +12,7 @@ use crate::finding::{Finding, Label};
 use crate::lint::{File, locate};
 use crate::source::Span;
 use crate::words::noted;
-use crate::yaml::{document_at, indentation};
+use crate::yaml::indentation;
 
 impl Carrier<'_> {
     /// What to do in the template that has printed a place. `offer` is how the chart can add what the rule misses.
@@ -145,8 +145,7 @@ impl Carrier<'_> {
     /// The file and line where a chart makes another time of the value that is the grace period around a place of a template.
     /// A longer grace period leaves no more room then.
     fn follower_of_grace(&self, template: &str, place: Span) -> Option<(&str, usize)> {
-        let range = document_at(template, place.start);
-        let document = template.get(range.start as usize..range.end as usize)?;
+        let document = keys::document(template, place)?;
         let field = format!("{GRACE}:");
         let value = document.lines().filter(|line| line.trim_start().starts_with(&field)).flat_map(values_in).next()?;
         let follows = |line: &str| {
