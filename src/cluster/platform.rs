@@ -30,6 +30,7 @@ pub(super) mod served;
 pub(super) mod shellless;
 mod spinnaker;
 pub(super) mod spot;
+mod start_script;
 pub(super) mod stores;
 pub(super) mod unready;
 pub(super) mod work;

@@ -96,27 +96,6 @@ impl Process<'_> {
         image.is_some_and(|image| BARE.iter().any(|name| image.is_official(name)))
     }
 
-    /// Whether its script does some chore again and again, and sleeps in between.
-    pub fn does_chores(&self) -> bool {
-        let starts_anew = self.script_words().any(|word| word == "until");
-        self.entry.frame == Frame::Loop && !starts_anew && self.script_words().any(is_sleep) && !self.fetches()
-    }
-
-    /// Whether its script does something once, and then only sleeps.
-    pub fn ends_in_sleep(&self) -> bool {
-        self.script_words().rev().nth(1).is_some_and(is_sleep) && !self.fetches()
-    }
-
-    /// Whether all that its script does before it sleeps for good is to set up a network or the kernel.
-    fn only_sets_up(&self) -> bool {
-        const TOOLS: &[&str] =
-            &["ethtool", "ifconfig", "ip", "ip6tables", "iptables", "modprobe", "route", "sysctl", "tc"];
-        let lasts = |word: &String| word == "exec" || word == "monitor";
-        matches!(&*self.entry.command, [tool, rest @ ..] if TOOLS.contains(&tool.as_str()) && !rest.iter().any(lasts))
-            && self.ends_in_sleep()
-            && !self.script_words().any(|word| word.ends_with('&') && !word.ends_with("&&"))
-    }
-
     /// Whether it takes work from a queue until it is told to stop.
     pub(in crate::cluster) fn fetches(&self) -> bool {
         let ends = |word: &String| ["--burst", "--detach", "--once", "--stop-when-empty"].contains(&word.as_str());
@@ -128,20 +107,6 @@ impl Process<'_> {
     fn is_unnamed(&self) -> bool {
         let is_filled_in = |word: &str| self.container.env.iter().any(|it| word == format!("$({})", it.name));
         matches!(&*self.entry.command, [word, rest @ ..] if word.starts_with('-') || rest.is_empty() && (is_filled_in(word) || hook::is_shell(word)))
-    }
-
-    /// Whether its script only gets to it with another shell than dash: that has no `source`, and Debian no `apk`.
-    fn fails_with_dash(&self) -> bool {
-        let needs_other = |call: &str| ["apk add ", "source "].iter().any(|it| call.trim_start().starts_with(it));
-        let mut chains = self.container.words().flatten().filter(|it| !it.trim().contains([';', '|', '\n']));
-        chains.any(|chain| chain.rsplit("&&").skip(1).any(needs_other))
-    }
-
-    fn script_words(&self) -> impl DoubleEndedIterator<Item = &str> {
-        let mut words = words(self.container).filter(|_| self.entry.shell.is_some()).unwrap_or_default();
-        words.extend(self.entry.file.as_deref());
-        let words = words.into_iter();
-        words.flat_map(|word| word.split([' ', '\n', '\t', ';', '(', ')'])).filter(|word| !word.is_empty())
     }
 
     /// Another word behind those that are written, unless a shell reads them.
@@ -171,10 +136,6 @@ pub(super) fn shorten(words: &[String]) -> String {
     let plain = whole.chars().count() <= 48 && !whole.contains('\n');
     let first = words.first().map_or("", String::as_str);
     if plain { whole } else { format!("{first} …") }
-}
-
-fn is_sleep(word: &str) -> bool {
-    word.rsplit('/').next() == Some("sleep")
 }
 
 /// How sure it is that a shell keeps the stop signal from the program.
@@ -449,7 +410,7 @@ fn is_chore(manager: &str, arguments: &[String]) -> bool {
 }
 
 /// What a container starts, if all of it is known.
-fn words(container: ContainerRef<'_>) -> Option<Vec<&str>> {
+pub(super) fn words(container: ContainerRef<'_>) -> Option<Vec<&str>> {
     container.container.words().collect()
 }
 

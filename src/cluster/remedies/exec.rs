@@ -1,8 +1,6 @@
 //! How a program takes the place of the shell that starts it.
 
-use crate::cluster::platform::workers::starts_fetcher;
 use crate::cluster::{Cluster, Process};
-use crate::hook::without_version;
 use crate::repair::Repair;
 
 /// Behind `exec` these would stay process 1 as well.
@@ -10,10 +8,6 @@ const SHELLS: &[&str] = &["ash", "bash", "dash", "sh", "zsh"];
 
 /// What only a shell can run. Behind `exec` it is looked for as a file, and the container ends.
 const BUILTINS: &[&str] = &["builtin", "command", "eval", "read", "time"];
-
-/// Names that are known to be those of programs.
-const PROGRAMS: &[&str] =
-    &["bundle", "celery", "dotnet", "gunicorn", "java", "nginx", "node", "php-fpm", "python", "uvicorn"];
 
 impl Cluster<'_> {
     /// Whether others of its pod may need a program for as long as they stop. Its shell keeps it there until then.
@@ -63,123 +57,6 @@ impl Process<'_> {
             .risky_if(self.read_files().next().is_some() && !program.contains('/'));
         Some(repair.splice(list.span, index..index + 1, vec![script.into()]))
     }
-
-    /// Whether it is `su` or `runuser`, which kill what they have started 2 s after SIGTERM.
-    /// Source: util-linux `login-utils/su-common.c`, `create_watching_parent`.
-    pub fn is_behind_su(&self) -> bool {
-        matches!(self.entry.command.first().and_then(|it| it.rsplit('/').next()), Some("runuser" | "su"))
-    }
-
-    /// Whether a file that its script reads may have made it a function, which cannot take the shell's place.
-    pub fn may_be_function(&self) -> bool {
-        let is_file = |program: &String| program.contains('/') || PROGRAMS.contains(&without_version(program));
-        let sets_variables = |file: &str| file.ends_with("/activate") || file.ends_with("env");
-        self.entry.command.first().is_some_and(|program| !is_file(program)) && !self.read_files().all(sets_variables)
-    }
-
-    fn read_files(&self) -> impl Iterator<Item = &str> {
-        self.scripts().flat_map(|script| script.split([';', '&', '\n'])).filter_map(|command| {
-            let mut words = command.split_whitespace();
-            words.next().filter(|first| [".", "source"].contains(first)).and(words.next())
-        })
-    }
-
-    /// Whether a comment in its script speaks of `exec`: its author has thought of that, and goes without.
-    pub fn declines_exec(&self) -> bool {
-        let mut comments = self.scripts().flat_map(str::lines).filter_map(|line| line.trim_start().strip_prefix('#'));
-        comments.any(|comment| comment.split(|c: char| !c.is_ascii_alphabetic()).any(|word| word == "exec"))
-    }
-
-    /// Whether another program reads what it prints. In front of such a pipeline, `exec` replaces no shell.
-    pub fn is_piped(&self) -> bool {
-        self.rest().is_some_and(|rest| rest.split([';', '\n']).next().is_some_and(|call| call.contains(" | ")))
-    }
-
-    /// Whether its script ends with it.
-    pub fn is_last(&self) -> bool {
-        let is_all = |rest: String| !rest.trim_end().replace(">&", "").contains(['&', '|', ';', '\n']);
-        self.starter.map_or_else(|| self.rest().is_some_and(is_all), |starter| starter.is_last)
-    }
-
-    /// Whether its script has more to do beside or after it, which `exec` would leave undone: `serve & pull; wait`.
-    pub fn has_work_behind(&self) -> bool {
-        const IDLE: &[&str] = &[":", "cat", "echo", "exit", "sleep", "tail", "true", "wait"];
-        let rest = self.rest().unwrap_or_default().replace(">&", "").replace("&>", "").replace("||", ";");
-        let mut programs = rest.split([';', '&', '\n']).skip(1).filter_map(|it| it.split_whitespace().next());
-        programs.any(|it| !IDLE.contains(&it) && !it.contains(['=', '#']))
-    }
-
-    /// Whether its script leaves it in the background.
-    pub fn is_in_background(&self) -> bool {
-        let is_left = |rest: String| {
-            let rest = with_jobs_marked(&rest);
-            rest.split([';', '\n']).next().is_some_and(|call| call.contains('&'))
-        };
-        self.starter.map_or_else(|| self.rest().is_some_and(is_left), |starter| starter.in_background)
-    }
-
-    /// Whether its script leaves it there beside others, or once for each turn of a loop: `exec` is for one program.
-    pub fn is_one_of_several_jobs(&self) -> bool {
-        let has_several = |script: &str| {
-            let script = with_jobs_marked(script);
-            let mut behind = script.split('&').skip(1);
-            behind.next().is_some_and(|rest| rest.trim_start().starts_with("done")) || behind.next().is_some()
-        };
-        self.is_in_background() && self.scripts().any(has_several)
-    }
-
-    /// Whether its script leaves another program in the background that takes work from a queue.
-    pub fn is_beside_worker(&self) -> bool {
-        let leaves_one = |script: &str| {
-            let script = with_jobs_marked(&script.replace("\\\n", " "));
-            script.rsplit('&').skip(1).filter_map(|before| before.rsplit([';', '\n']).next()).any(starts_fetcher)
-        };
-        !self.is_in_background() && self.scripts().any(leaves_one)
-    }
-
-    /// Whether it stands behind `&&`.
-    pub fn is_in_chain(&self) -> bool {
-        let Some(program) = self.entry.command.first() else { return false };
-        let has_it = |rest: &str| {
-            rest.trim_start_matches([' ', '\\', '\n'])
-                .split([';', '\n'])
-                .next()
-                .is_some_and(|call| call.contains(program))
-        };
-        self.scripts().flat_map(|script| script.split("&&").skip(1)).any(has_it)
-    }
-
-    /// Whether it only speaks to a server, so that an earlier command of its script does the work.
-    pub fn is_client(&self) -> bool {
-        const CLIENTS: &[&str] = &["curl", "mongosh", "mysql", "psql", "redis-cli", "sqlcmd", "wget"];
-        self.entry.command.first().and_then(|it| it.rsplit('/').next()).is_some_and(|it| CLIENTS.contains(&it))
-    }
-
-    /// What follows it in its script, where the same program may have other work, too.
-    fn rest(&self) -> Option<String> {
-        let command = &self.entry.command;
-        self.behind(&command.join(" ")).or_else(|| self.behind(command.first()?))
-    }
-
-    fn behind(&self, program: &str) -> Option<String> {
-        let behind = |script: &str| {
-            let is_word = |at: &usize| {
-                script.get(..*at).is_some_and(|it| it.is_empty() || it.ends_with([' ', '\t', '\n', ';', '&']))
-            };
-            let at = script.rmatch_indices(program).map(|(at, _)| at).find(is_word)?;
-            Some(script.get(at + program.len()..)?.replace("\\\n", " "))
-        };
-        self.scripts().filter_map(behind).last()
-    }
-
-    fn scripts(&self) -> impl Iterator<Item = &str> {
-        self.container.container.words().flatten().chain(self.entry.file.as_deref())
-    }
-}
-
-/// A script in which each `&` that is left sends something to the background.
-fn with_jobs_marked(script: &str) -> String {
-    script.replace(">&", "").replace("&>", "").replace("&&", ";")
 }
 
 /// A script whose last command, a program with plain arguments, takes the shell's place.

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use super::template::{Kind, Piece};
+use super::template::{Kind, Piece, inside};
 
 /// The actions that print in such definitions: the number of the template, and that of the piece.
 pub(super) fn actions(
@@ -18,17 +18,15 @@ pub(super) fn actions(
 
 /// The same of one definition; `None` if it adds anything, or reads values by itself.
 fn prints(text: &str, pieces: &[Piece], define: usize) -> Option<Vec<usize>> {
-    let (mut open, mut prints, mut writes_yaml) = (0_usize, Vec::new(), false);
-    for (index, piece) in pieces.iter().enumerate().skip(define + 1) {
+    let (mut prints, mut writes_yaml) = (Vec::new(), false);
+    for (index, piece) in inside(pieces, define) {
         let words = text.get(piece.text.clone())?;
         writes_yaml |= words.contains("toYaml");
         match piece.kind {
             _ if [".Values", "default ", "set "].iter().any(|it| words.contains(it)) => return None,
             Kind::Text if !words.trim().is_empty() => return None,
-            Kind::End if open == 0 => break,
-            Kind::End => open -= 1,
             Kind::Print => prints.push(index),
-            kind => open += usize::from(kind.opens()),
+            _ => {}
         }
     }
     writes_yaml.then_some(prints)

@@ -10,7 +10,7 @@ use super::expression::{Operand, pipeline};
 use super::keys::At;
 use super::offers::below_values;
 use super::passing;
-use super::template::{Kind, Piece, assignment, first_string};
+use super::template::{Kind, Piece, assignment, first_string, inside};
 use super::trace::Action;
 
 /// What is known of a value: where it came from.
@@ -295,20 +295,8 @@ impl<'t> Templates<'t> {
         const LONGEST: usize = 24;
         let Some(&(template, define)) = self.definitions.get(name) else { return Origin::Made(vec![dot]) };
         let Some((_, pieces)) = self.files.get(template) else { return NOTHING };
-        let mut open = 0_usize;
-        let mut printed = Vec::new();
-        for (index, piece) in pieces.iter().enumerate().skip(define + 1) {
-            match piece.kind {
-                Kind::End if open == 0 => break,
-                Kind::End => open -= 1,
-                kind if kind.opens() => open += 1,
-                Kind::Print if printed.len() < LONGEST => {
-                    printed.push(self.value(template, index, dot.clone(), rounds, depth));
-                }
-                _ => {}
-            }
-        }
-        Origin::Either(printed)
+        let prints = inside(pieces, define).filter(|(_, piece)| piece.kind == Kind::Print).take(LONGEST);
+        Origin::Either(prints.map(|(index, _)| self.value(template, index, dot.clone(), rounds, depth)).collect())
     }
 }
 

@@ -42,6 +42,15 @@ impl Kind {
     }
 }
 
+/// The pieces between one that opens a block and its `end`, with their numbers.
+pub(super) fn inside(pieces: &[Piece], start: usize) -> impl Iterator<Item = (usize, &Piece)> {
+    let mut open = 1_usize;
+    pieces.iter().enumerate().skip(start + 1).take_while(move |(_, piece)| {
+        open = open + usize::from(piece.kind.opens()) - usize::from(piece.kind == Kind::End);
+        open > 0
+    })
+}
+
 /// Go trims these around a dash.
 const BLANKS: [char; 4] = [' ', '\t', '\r', '\n'];
 

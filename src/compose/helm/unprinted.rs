@@ -1,6 +1,6 @@
 //! What a template would print with other values, where an edit writes.
 
-use super::template::{Kind, Piece};
+use super::template::{Kind, Piece, inside};
 use crate::finding::Edit;
 use crate::yaml::indentation;
 
@@ -91,11 +91,7 @@ fn included_by(text: &str, all: &[(&str, Vec<Piece>)]) -> Vec<String> {
 fn definitions<'t>(all: &'t [(&str, Vec<Piece>)]) -> impl Iterator<Item = (&'t str, &'t str)> {
     all.iter().flat_map(|(text, pieces)| {
         pieces.iter().enumerate().filter(|(_, piece)| piece.kind == Kind::Define).filter_map(|(at, start)| {
-            let mut open = 0_usize;
-            let end = pieces.iter().skip(at).find(|piece| {
-                open = open + usize::from(piece.kind.opens()) - usize::from(piece.kind == Kind::End);
-                open == 0
-            })?;
+            let end = pieces.get(at + inside(pieces, at).count() + 1)?;
             Some((text.get(start.text.clone())?.split_once(' ')?.1.trim(), text.get(start.place.end..end.place.start)?))
         })
     })

@@ -6,6 +6,7 @@ use super::appliers::{Applier, Target};
 use super::orders::top;
 use super::pattern::Pattern;
 use crate::compose::helm::{Repository, releases};
+use crate::compose::kustomize::join;
 use crate::compose::roots::Recipes;
 use crate::lint::File;
 use crate::model::Object;
@@ -71,8 +72,7 @@ impl Sets {
                 let open = || Pattern::new(top, if path.contains("{{") { path } else { "" });
                 self.open.push(open());
                 self.appliers.push(Applier::of_set(file, set, Target::Open(open())));
-            } else {
-                let folder = if top.is_empty() { path.to_owned() } else { format!("{top}/{path}") };
+            } else if let Some(folder) = join(top, path) {
                 self.appliers.push(Applier::of_set(file, set, Target::Folder(folder.clone())));
                 self.delivered.extend(Some(folder).filter(|folder| recipes.contains_key(folder)));
             }
