@@ -1,5 +1,7 @@
 //! What git tells of the projects that manifests are in: when somebody last worked there, and for how long.
 
+mod moved;
+
 use std::cell::LazyCell;
 use std::collections::{BTreeMap, BTreeSet};
 use std::ffi::OsStr;
@@ -123,24 +125,30 @@ fn paths(top: &Path, manifests: &[PathBuf]) -> Option<Vec<String>> {
         within(top, if is_whole { folder } else { manifest })
     };
     let all: BTreeSet<String> = manifests.iter().filter_map(place).collect();
-    let is_covered = |path: &String| {
-        path.match_indices('/').any(|(end, _)| path.get(..end).is_some_and(|above| all.contains(above)))
-    };
+    let is_covered = |path: &String| with_folders(path).any(|above| above != path && all.contains(above));
     let paths: Vec<String> = all.iter().filter(|path| !is_covered(path)).cloned().collect();
     (!paths.is_empty() && paths.len() <= MOST_PATHS).then_some(paths)
 }
 
-/// The folder that a manifest is changed in: the whole chart for a template.
+/// The folder that a manifest is changed in: the whole chart for a template, with those that it is a part of.
 fn folder_of(manifest: &Path) -> Option<&Path> {
     let folder = manifest.parent()?;
     let mut charts = folder.ancestors().filter(|above| above.ends_with("templates")).filter_map(Path::parent);
     let chart = charts.find(|chart| chart.join(CHART).is_file());
-    Some(chart.unwrap_or(folder))
+    let wholes = std::iter::successors(chart, |part| {
+        part.parent().filter(|it| it.ends_with("charts"))?.parent().filter(|it| it.join(CHART).is_file())
+    });
+    Some(wholes.last().unwrap_or(folder))
 }
 
 /// A path as git has it.
 fn within(top: &Path, path: &Path) -> Option<String> {
     Some(slashes(path.strip_prefix(top).ok()?).into_owned())
+}
+
+/// Such a path, behind the folders that it is in.
+fn with_folders(path: &str) -> impl Iterator<Item = &str> {
+    path.match_indices('/').filter_map(|(end, _)| path.get(..end)).chain([path])
 }
 
 /// The commits of a repository of which all are here.
@@ -196,7 +204,11 @@ impl<'t> Past<'t> {
             answer = question.answer(&days, last_commit);
             Some(answer.is_some_and(|last| last >= question.ended))
         })?;
-        answer.filter(|last| was_all || *last < question.ended)
+        let was_in_use = || {
+            let before = self.days_elsewhere(&Parts::from([("", paths.iter().cloned().collect())]));
+            before.into_iter().flatten().any(|(_, days)| question.answer(&days, last_commit).is_none())
+        };
+        answer.filter(|last| *last < question.ended || was_all && !was_in_use())
     }
 
     /// The last day on which each of some files changed, for those that have not since another day.
@@ -234,8 +246,7 @@ impl<'t> Past<'t> {
                 day = Some(Date::from_unix(seconds.parse().ok()?));
                 return Some(true);
             }
-            let above = line.match_indices('/').filter_map(|(end, _)| line.get(..end)).chain([line]);
-            let changed: Vec<&str> = above.filter(|path| paths.contains(*path)).collect();
+            let changed: Vec<&str> = with_folders(line).filter(|path| paths.contains(*path)).collect();
             if !changed.is_empty() {
                 open.retain(|_, (places, days)| {
                     if changed.iter().any(|path| places.contains(*path)) {
@@ -247,10 +258,15 @@ impl<'t> Past<'t> {
             }
             Some(!open.is_empty())
         })?;
-        let answers = open
-            .into_iter()
-            .filter_map(|(file, (_, days))| Some((file, question.answer_for_part(&days, last_commit)?)));
-        was_all.then(|| answers.collect())
+        was_all.then_some(())?;
+        let answer = |days: &BTreeSet<Date>| question.answer_for_part(days, last_commit);
+        let mut answers: BTreeMap<_, _> =
+            open.iter().filter_map(|(file, (_, days))| Some((*file, answer(days)?))).collect();
+        let drafts = open.into_iter().filter(|(file, _)| answers.get(file) >= Some(&question.ended));
+        let before =
+            self.days_elsewhere(&drafts.map(|(file, (places, _))| (file, places)).collect()).unwrap_or_default();
+        answers.retain(|file, _| before.get(file).is_none_or(|days| answer(days).is_some()));
+        Some(answers)
     }
 }
 
@@ -335,5 +351,10 @@ mod tests {
         assert_eq!(super::folder_of(&template), template.parent());
         std::fs::write(chart.path().join(super::CHART), "name: shop\n").unwrap();
         assert_eq!(super::folder_of(&template), Some(chart.path()));
+
+        let part = chart.path().join("charts/cart");
+        std::fs::create_dir_all(&part).unwrap();
+        std::fs::write(part.join(super::CHART), "name: cart\n").unwrap();
+        assert_eq!(super::folder_of(&part.join("templates/deployment.yaml")), Some(chart.path()));
     }
 }

@@ -326,3 +326,51 @@ fn a_readme_ends_a_project_only_once_nobody_commits() {
         assert_eq!(passes(), has_ended);
     }
 }
+
+/// Whether the budget that blocks is an error.
+fn blocks(folder: &Path) -> bool {
+    let said = lameduck(folder, &["--select=pdb-blocks-eviction", "--output-format=concise"]).output().unwrap().stdout;
+    let said = String::from_utf8(said).unwrap();
+    assert!(said.contains("[pdb-blocks-eviction]"), "{said}");
+    said.contains(": error[")
+}
+
+/// Changes a file on each of some days.
+fn work_on(folder: &Path, file: &str, text: &str, days: &[u64]) {
+    fs::create_dir_all(folder.join(file).parent().unwrap()).unwrap();
+    for day in days {
+        fs::write(folder.join(file), format!("# {day}\n{text}")).unwrap();
+        commit(folder, *day);
+    }
+}
+
+#[test]
+fn what_is_moved_keeps_its_history() {
+    for (days, is_in_use) in [(&[500, 400, 300, 200][..], true), (&[300], false)] {
+        let folder = tempfile::tempdir().unwrap();
+        let here = folder.path();
+        git(here, &["init", "--quiet"]);
+        work_on(here, "k8s/budget.yaml", BUDGET, days);
+        git(here, &["mv", "k8s", "deploy"]);
+        commit(here, 100);
+        assert_eq!(blocks(here), is_in_use, "the project, {days:?}");
+        work_on(here, "other/ingress.yaml", INGRESS, &[80, 50, 20, 5]);
+        assert_eq!(blocks(here), is_in_use, "one application, {days:?}");
+    }
+}
+
+#[test]
+fn one_order_is_enough_where_flux_has_committed_it() {
+    let order = "apiVersion: kustomize.toolkit.fluxcd.io/v1\nkind: Kustomization\nmetadata: {name: flux-system}\n\
+                 spec: {path: ./cluster, sourceRef: {kind: GitRepository, name: flux-system}}\n";
+    for (place, is_in_use) in [("cluster/flux-system", true), ("orders", false)] {
+        let folder = tempfile::tempdir().unwrap();
+        let here = folder.path();
+        git(here, &["init", "--quiet"]);
+        work_on(here, &format!("{place}/gotk-sync.yaml"), order, &[300]);
+        work_on(here, &format!("{place}/kustomization.yaml"), "resources: [gotk-sync.yaml]\n", &[300]);
+        work_on(here, "cluster/shop/budget.yaml", BUDGET, &[200]);
+        work_on(here, "cluster/other/ingress.yaml", INGRESS, &[80, 50, 20, 5]);
+        assert_eq!(blocks(here), is_in_use, "{place}");
+    }
+}

@@ -151,7 +151,8 @@ impl Patched<'_> {
 }
 
 impl Worlds {
-    /// Whether Flux or Argo CD is told to apply a folder, as one of several: a single order often lies beside a draft.
+    /// Whether Flux or Argo CD is told to apply a folder, as one of several: a single order often lies beside a draft,
+    /// unless `flux bootstrap` has committed it.
     pub(in crate::lint) fn is_among_delivered(&self, folder: &str) -> bool {
         const SEVERAL: usize = 3;
         let built = self.roots.as_ref().map_or(&[][..], |(delivered, _)| delivered);
@@ -162,7 +163,10 @@ impl Worlds {
                 || in_force().any(|it| it.builds(folder) || !it.picks && it.applies(folder))
         };
         let chart = up_from(folder).find_map(|it| it.strip_suffix("/templates"));
-        built.len().max(in_force().count()) >= SEVERAL && (is_told(folder) || chart.is_some_and(is_told))
+        let is_bootstrapped =
+            || self.by_flux.iter().any(|top| self.recipes.contains_key(&format!("{top}/flux-system")));
+        (built.len().max(in_force().count()) >= SEVERAL || is_bootstrapped())
+            && (is_told(folder) || chart.is_some_and(is_told))
     }
 
     /// All who may apply what is in a folder. A kustomization above it decides by itself what belongs to it.
