@@ -115,12 +115,25 @@ pub(crate) const HARMLESS: &[&str] = &[
 
 /// Whether a field harms no pod with its value: it gives no less time than the default, and runs nothing but a sleep.
 fn is_harmless(name: &str, value: Node<'_>) -> bool {
-    const OF_SLEEPS: &[&str] = &["", "bash", "bin", "c", "command", "exec", "s", "seconds", "sh", "sleep", "usr"];
     match name {
         "terminationGracePeriodSeconds" => matches!(value.value(), Value::Int(30..)),
-        "preStop" => value.text().split(|it: char| !it.is_alphabetic()).all(|word| OF_SLEEPS.contains(&word)),
+        "preStop" => only_sleeps(value),
         _ => HARMLESS.contains(&name),
     }
+}
+
+/// Whether a field is a hook, or has one, that does more than sleep.
+pub(super) fn does_work(name: &str, value: Node<'_>) -> bool {
+    match name {
+        "lifecycle" => value.entries().any(|hook| !only_sleeps(hook.value)),
+        "postStart" | "preStop" => !only_sleeps(value),
+        _ => false,
+    }
+}
+
+fn only_sleeps(hook: Node<'_>) -> bool {
+    const WORDS: &[&str] = &["", "bash", "bin", "c", "command", "exec", "s", "seconds", "sh", "sleep", "usr"];
+    hook.text().split(|it: char| !it.is_alphabetic()).all(|word| WORDS.contains(&word))
 }
 
 /// Containers mount what they make.

@@ -146,7 +146,8 @@ impl Cluster<'_> {
         let bot = || {
             let is_bot =
                 workload.object.name().split('-').skip(1).any(|word| word == "bot") || workload.object.name() == "bot";
-            is_bot.then(|| (workload.object.title(), "each of its pods may answer every message"))
+            let is_bridge = self.containers(workload).any(|it| it.image().is_some_and(|it| it.contains("/mautrix/")));
+            (is_bot || is_bridge).then(|| (workload.object.title(), "each of its pods may answer every message"))
         };
         let said = || {
             let one = workload.replicas.set().filter(|replicas| replicas.value == 1)?;

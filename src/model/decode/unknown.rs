@@ -116,7 +116,15 @@ impl Reader {
         let is_taken = matches!(advice, Advice::Write(name) if at.node.get(name).is_some());
         let repair = repair.filter(|_| rival.is_none() && !is_taken);
         let once = if is_taken { "; where the same file has that already, make one of the two" } else { "" };
-        self.report(kind, entry.key_span, message, format!("{advice}{only}{shape}{quotes}{capital}{once}"), repair);
+        let is_woken = advice.name().is_some_and(|name| spelling::does_work(name, entry.value));
+        let care = if is_woken { "; the hook has never run: make sure first that each pod is to do that" } else { "" };
+        self.report(
+            kind,
+            entry.key_span,
+            message,
+            format!("{advice}{only}{shape}{quotes}{capital}{once}{care}"),
+            repair,
+        );
     }
 
     /// Says once what an object has beside its fields that resembles none: mostly settings of a program or a chart.
