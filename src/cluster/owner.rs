@@ -8,7 +8,7 @@ use super::platform::load_balancer::GoogleGateways;
 use super::platform::mesh::MeshDefault;
 use super::platform::rescalers::Rescaler;
 use super::relations::demand::{Care, Demand, Tellers, is_reached_at_home};
-use super::relations::draft::images_to_fill_in;
+use super::relations::draft::{has_real_address, images_to_fill_in};
 use super::relations::priority::Priorities;
 use super::relations::quotas::Quotas;
 use super::{Cluster, Purpose, relations};
@@ -21,6 +21,8 @@ use crate::source::Source;
 pub(super) struct Owner {
     /// What the project's owner asks for.
     pub(super) demand: Demand,
+    /// The same where a patch or a value brings a real address.
+    demand_in_public: Demand,
     /// What he does for most of its workloads.
     pub(super) care: Care,
     /// The project's images that somebody has yet to say the address of.
@@ -79,7 +81,7 @@ impl Cluster<'_> {
         self.owner.google_gateways = GoogleGateways::of(others());
         self.owner.images_to_fill_in = images_to_fill_in(others());
         self.owner.care = Care::of(tellers.workloads.iter().copied().chain(others()));
-        self.owner.demand = Demand::of(&tellers, releases, &self.purposes, join);
+        (self.owner.demand, self.owner.demand_in_public) = Demand::of(&tellers, releases, &self.purposes, join);
     }
 
     /// Whether the project's owner hardly ever asks for availability.
@@ -105,8 +107,9 @@ impl Cluster<'_> {
     /// Takes over what is known about the owner, where these objects are a part of a project.
     pub(crate) fn share_owner(&mut self, project: &Cluster<'_>) {
         let all = project.owner.clone();
+        let demand = if self.objects().any(has_real_address) { all.demand_in_public } else { all.demand };
         self.owner = Owner {
-            demand: if is_reached_at_home(self.objects()) { Demand::AtHome } else { all.demand },
+            demand: if is_reached_at_home(self.objects()) { Demand::AtHome } else { demand },
             care: Care::of(self.objects()).within(all.care),
             priorities: Priorities::of(self.objects()).within(all.priorities),
             ..all

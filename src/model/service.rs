@@ -113,10 +113,14 @@ impl Route {
 
     /// Whether all its hosts are names that only a machine or a home network knows.
     pub fn is_at_home(&self) -> bool {
+        !self.hosts.is_empty() && self.hosts.iter().all(|host| Self::is_known_at_home(host))
+    }
+
+    /// The same for one host.
+    pub(crate) fn is_known_at_home(host: &str) -> bool {
         let endings =
             [".local", ".localhost", ".lan", ".home", ".home.arpa", ".test", ".nip.io", ".sslip.io", ".xip.io"];
-        let at_home = |host: &String| host == "localhost" || endings.iter().any(|ending| host.ends_with(ending));
-        !self.hosts.is_empty() && self.hosts.iter().all(at_home)
+        host == "localhost" || endings.iter().any(|ending| host.ends_with(ending))
     }
 }
 

@@ -261,3 +261,25 @@ fn overlays_with_labels_of_their_own_each_need_their_selector() {
         assert_eq!(found["help"].as_str().unwrap().contains("in each overlay"), differs, "{found}");
     }
 }
+
+#[test]
+fn the_address_that_counts_is_the_one_that_an_overlay_has() {
+    let tide = TIDE.replace("replicas: 1", "replicas: 3").replace("registry.example.com/tide:1.4", "ghcr.io/shop/tide");
+    for (written, patched, severity) in [
+        ("tide.local", "tide.shop.net", "warning"),
+        ("tide.example.com", "tide.shop.net", "warning"),
+        ("tide.local", "tide.example.com", "info"),
+    ] {
+        let overlay = format!(
+            "resources: [../base]\npatches:\n- target: {{kind: IngressRoute}}\n  patch: |\n    \
+             - {{op: replace, path: /spec/routes/0/match, value: 'Host(`{patched}`)'}}\n"
+        );
+        let files = [
+            ("base/kustomization.yaml", "resources: [tide.yaml, route.yaml]\n"),
+            ("base/tide.yaml", &tide),
+            ("base/route.yaml", &route_of_traefik(written)),
+            ("production/kustomization.yaml", &overlay),
+        ];
+        assert_eq!(first_finding("missing-pdb", &files)["severity"], severity, "{written} {patched}");
+    }
+}

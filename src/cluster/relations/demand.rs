@@ -28,25 +28,27 @@ pub(in crate::cluster) enum Demand {
 }
 
 impl Demand {
-    /// What all that is written in a project tells, and the names of what Helm installs.
+    /// What all that is written in a project tells, and the names of what Helm installs: with its addresses, and
+    /// without them.
     pub(in crate::cluster) fn of<'o>(
         tellers: &Tellers<'o>,
         releases: impl Iterator<Item = &'o str>,
         purposes: &Purposes,
         join: Join<'_>,
-    ) -> Self {
+    ) -> (Self, Self) {
         let releases: Vec<&str> = releases.collect();
         let is_elsewhere = || (is_at_home(&tellers.workloads, &releases), has_no_address(tellers, purposes));
         let asks_for_little = || asks_for_little(tellers.workloads.iter().chain(&tellers.others).copied(), purposes);
         let ((is_at_home, has_no_address), asks_for_little) = both(join, is_elsewhere, asks_for_little);
-        if is_at_home || is_reached_at_home(tellers.ways_in.iter().copied()) {
-            Self::AtHome
+        let by_workloads = if asks_for_little { Self::Little } else { Self::AsWritten };
+        if is_at_home {
+            (Self::AtHome, Self::AtHome)
+        } else if is_reached_at_home(tellers.ways_in.iter().copied()) {
+            (Self::AtHome, by_workloads)
         } else if has_no_address {
-            Self::Nothing
-        } else if asks_for_little {
-            Self::Little
+            (Self::Nothing, by_workloads)
         } else {
-            Self::AsWritten
+            (by_workloads, by_workloads)
         }
     }
 }

@@ -33,6 +33,13 @@ pub(super) fn has_no_address(tellers: &Tellers<'_>, purposes: &Purposes) -> bool
     (is_found || has_example_urls(containers())) && containers().any(is_unreleased)
 }
 
+/// Whether an object is a route for a name that anybody can look up.
+pub(in crate::cluster) fn has_real_address(object: &Object) -> bool {
+    let Body::Route(route) = &object.body else { return false };
+    let is_real = |host: &String| host.contains('.') && !is_of_example(host) && !Route::is_known_at_home(host);
+    !route.ends_at_proxy() && route.hosts.iter().any(is_real)
+}
+
 fn containers(object: &Object) -> &[Container] {
     let Body::Workload(workload) = &object.body else { return &[] };
     workload.template.as_ref().map_or(&[], |template| &template.spec.containers)
