@@ -37,11 +37,11 @@
 
 - name: Consul
   images: [consul, consul-enterprise]
-  flags: [-server, --server, -bootstrap-expect, --bootstrap-expect]
+  flags: [-server, --server, -bootstrap-expect, --bootstrap-expect, CONSUL_BOOTSTRAP_EXPECT]
   inline:
     variables: [CONSUL_LOCAL_CONFIG]
     says: ['"server":true', 'server=true']
-  without: [-server=false, -non-voting-server, -read-replica]
+  without: [-server=false, -non-voting-server, -read-replica, CONSUL_AGENT_MODE=client]
   group: [-retry-join, --retry-join]
   source: https://developer.hashicorp.com/consul/docs/architecture/consensus
 

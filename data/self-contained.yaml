@@ -42,6 +42,7 @@
 - {name: mailpit, source: "https://mailpit.axllent.org/docs/configuration/email-storage/"}
 - {name: mattermost-team-edition, source: "https://github.com/mattermost/docs/issues/3752"}
 - {name: metabase, source: "https://www.metabase.com/docs/latest/installation-and-operation/configuring-application-database"}
+- {name: metallb-controller, source: "https://github.com/metallb/metallb/issues/2226"}
 - {name: metallb/controller, source: "https://github.com/metallb/metallb/issues/2226"}
 - {name: milvus, source: "https://milvus.io/docs/scale-standalone.md"}
 - {name: mlflow, source: "https://mlflow.org/docs/latest/self-hosting/"}
@@ -58,6 +59,7 @@
 - {name: pushgateway, source: "https://github.com/prometheus/pushgateway"}
 - {name: pyroscope, source: "https://grafana.com/docs/pyroscope/latest/configure-server/storage/configure-disk-storage/"}
 - {name: registry, source: "https://distribution.github.io/distribution/about/deploying/#load-balancing-considerations"}
+- {name: sealed-secrets-controller, source: "https://github.com/bitnami/sealed-secrets/issues/1646"}
 - {name: selenium/hub, source: "https://www.selenium.dev/documentation/grid/components/"}
 - {name: sonarqube, source: "https://github.com/SonarSource/helm-chart-sonarqube/issues/201"}
 - {name: spire-server, source: "https://spiffe.io/docs/latest/planning/scaling_spire/"}

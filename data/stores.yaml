@@ -16,6 +16,7 @@
 # made_by     images of the system's own makers, which Docker Hub does not have as official ones: the ends of their repositories
 # upon        images that add to the official one, by their Dockerfiles; their tags may have its version as `pg16`
 # solitary    whether servers of the official image know nothing of one another without arguments or files
+# rootless    whether its images start as another user than root, as all of Bitnami's do
 # begins_in   where those write to as long as nobody names a folder, in words
 # variables   variables of `env` that name another folder
 # flags       arguments that do
@@ -95,6 +96,7 @@
 
 - name: Oracle Database
   images: [oracle-xe, oracle-free, database/express, database/free, database/enterprise]
+  rootless: true
   servers: [container-entrypoint.sh, runOracle.sh]
   port: 1521
   folders: [/opt/oracle/oradata]
@@ -124,9 +126,14 @@
 
 - name: Elasticsearch
   images: [elasticsearch]
+  rootless: true
   made_by: [elasticsearch/elasticsearch]
   roles: node.roles
-  without: ["node.roles=[]", "node.master=false node.data=false", "ELASTICSEARCH_IS_DEDICATED_NODE=yes ELASTICSEARCH_NODE_ROLES="]
+  without:
+    - node.roles=[]
+    - node.master=false node.data=false
+    - ELASTICSEARCH_IS_DEDICATED_NODE=yes ELASTICSEARCH_NODE_ROLES=
+    - ELASTICSEARCH_IS_DEDICATED_NODE=yes ELASTICSEARCH_NODE_ROLES=ingest
   servers: [elasticsearch]
   folders: [/usr/share/elasticsearch/data, /bitnami/elasticsearch]
   variables: [path.data]
@@ -135,6 +142,7 @@
 
 - name: OpenSearch
   images: [opensearch]
+  rootless: true
   made_by: [opensearchproject/opensearch]
   roles: node.roles
   without: ["node.roles=[]", "node.master=false node.data=false"]
@@ -182,6 +190,7 @@
 
 - name: Kafka
   images: [kafka, cp-kafka]
+  rootless: true
   servers: [kafka-server-start, kafka-server-start.sh, run]
   folders: [/var/lib/kafka, /bitnami/kafka]
   made_by: [confluentinc/cp-kafka]
@@ -193,6 +202,7 @@
 
 - name: Prometheus
   images: [prometheus]
+  rootless: true
   servers: [prometheus]
   folders: [/prometheus, /data]
   flags: [--storage.tsdb.path]
@@ -201,6 +211,7 @@
 
 - name: Jenkins
   images: [jenkins]
+  rootless: true
   made_by: [jenkins/jenkins]
   servers: [jenkins.sh, jenkins.war]
   folders: [/var/jenkins_home, /bitnami/jenkins]
@@ -272,6 +283,7 @@
 
 - name: SQL Server
   images: [mssql/server, rhel/server, azure-sql-edge, mssql-server-linux]
+  rootless: true
   servers: [sqlservr]
   folders: [/var/opt/mssql]
   source: https://github.com/helm/charts/issues/9361
@@ -310,6 +322,7 @@
 
 - name: Solr
   images: [solr]
+  rootless: true
   servers: [solr, solr-foreground, solr-precreate]
   folders: [/var/solr/data]
   variables: [SOLR_HOME]
@@ -344,6 +357,7 @@
 
 - name: Redpanda
   images: [redpanda]
+  rootless: true
   servers: [redpanda]
   folders: [/var/lib/redpanda/data]
   # Commands of its client, `rpk`, which also starts the server.
@@ -353,6 +367,7 @@
 
 - name: Nexus Repository
   images: [nexus3]
+  rootless: true
   servers: [nexus, start-nexus-repository-manager.sh]
   # Its lock, so that a volume for the blobs alone, which members may share, does not count.
   folders: [/nexus-data/lock]

@@ -65,7 +65,9 @@ pub(crate) fn idle_selectors(text: &str) -> usize {
 
 /// What a chart comes to, as a file.
 pub(crate) fn read_rendering(text: &str) -> File {
-    read(SourceId(0), Source::new("rendering.yaml", text.as_bytes().to_vec(), Role::Focus))
+    let mut source = Source::new("rendering.yaml", text.as_bytes().to_vec(), Role::Focus);
+    source.is_built = true;
+    read(SourceId(0), source)
 }
 
 fn with_text(file: &File, text: &str) -> File {

@@ -76,6 +76,8 @@ pub struct PodSpec {
     pub device_claims: Vec<Spanned<String>>,
     /// Whether a volume is a `hostPath`, or an `emptyDir` that is not in memory.
     pub local_storage: bool,
+    /// Whether it has an `fsGroup`, which its volumes are given to.
+    pub has_volume_group: bool,
     /// `tolerations`
     pub tolerations: Vec<Toleration>,
     /// What the pod asks for as a whole, by `resources`.
@@ -242,6 +244,8 @@ pub struct Container {
     pub env: Vec<EnvVar>,
     /// Whether `envFrom` has an entry.
     pub env_from: bool,
+    /// Whether it runs as root, where it or its pod says so.
+    pub is_root: Option<bool>,
     /// `ports`
     pub ports: Vec<ContainerPort>,
     /// `lifecycle`

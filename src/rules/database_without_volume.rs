@@ -53,7 +53,7 @@ fn without(cluster: &Cluster, store: Store<'_>, place: Option<Span>) -> Finding 
     let severity = if is_kept { Severity::Warning } else { Severity::Info };
     Finding::at(at, message)
         .label(label)
-        .help(after_saving(&alone(cluster, store, &help)) + on_new_disk(store))
+        .help(after_saving(&alone(cluster, store, &help)) + &on_new_disk(store, &help))
         .severity(severity)
 }
 
@@ -71,6 +71,7 @@ fn missed(cluster: &Cluster, store: Store<'_>, missed: Missed<'_>) -> Finding {
         None => mount_at(writes_to),
     };
     let help = taking_turns(cluster, workload, mount);
+    let disk = if is_folder && !is_covered { on_new_disk(store, &help) } else { String::new() };
     let writes_to = if is_folder { format!("`{writes_to}`") } else { writes_to.to_owned() };
     let covered = if is_covered { ", for which containerd makes a volume that ends with the container" } else { "" };
     let finding = Finding::at(
@@ -80,7 +81,7 @@ fn missed(cluster: &Cluster, store: Store<'_>, missed: Missed<'_>) -> Finding {
         ),
     )
     .label("does not use its volume")
-    .help(after_saving(&alone(cluster, store, &help)) + if is_folder && !is_covered { on_new_disk(store) } else { "" })
+    .help(after_saving(&alone(cluster, store, &help)) + &disk)
     .severity(Severity::Warning);
     match volume {
         Some(volume) => finding.because(volume.place.place(), format!("mounted at `{mounted}`")),
@@ -167,10 +168,10 @@ fn group_for(folder: &str) -> &'static str {
 
 /// What a server minds about a new disk. That has `lost+found`, where `initdb` wants an empty folder and Kafka takes each
 /// one for a topic's; and it belongs to root.
-fn on_new_disk(store: Store<'_>) -> &'static str {
-    match store.system {
-        "Kafka" | "PostgreSQL" => "; its data folder must not be the top of a disk: mount a `subPath`",
-        "Elasticsearch" | "Jenkins" | "OpenSearch" => "; see that its pod has an `fsGroup`: a new disk belongs to root",
-        _ => "",
-    }
+fn on_new_disk(store: Store<'_>, said: &str) -> String {
+    let top = matches!(store.system, "Kafka" | "PostgreSQL")
+        .then_some("; its data folder must not be the top of a disk: mount a `subPath`");
+    let group = (store.lacks_volume_group() && !said.contains("fsGroup"))
+        .then_some("; see that its pod has an `fsGroup`, except on OpenShift: a new disk belongs to root");
+    top.into_iter().chain(group).collect()
 }

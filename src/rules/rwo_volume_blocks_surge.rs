@@ -53,6 +53,9 @@ fn report(cluster: &Cluster, workload: WorkloadRef<'_>, pods: i64, held: HeldCla
     let doubt = cluster.doubt_about(workload, held);
     let message = match doubt {
         Some(doubt) => format!("{message}; {doubt}"),
+        None if !held.by_pod && cluster.keeps_apart(workload).is_some() => {
+            format!("{message}; an anti-affinity lets no two share a node")
+        }
         None => message,
     };
     let finding = Finding::at(held.volume.block.place(), message)

@@ -76,6 +76,12 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         };
         let advice =
             if process.may_be_function() { format!("{advice}, unless `{program}` is a function") } else { advice };
+        let is_deaf = process.may_lack_handler() && process.entry.init.is_none();
+        let advice = if is_deaf {
+            format!("{advice}; as process 1 it needs a handler for SIGTERM, or `tini` in front")
+        } else {
+            advice
+        };
         let is_kept = cluster.is_kept_for_siblings(&process);
         let delay = cluster.advice_once_told(container);
         let repair = process.hand_over().and_then(|repair| cluster.let_stop(&process, repair));

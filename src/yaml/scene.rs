@@ -342,6 +342,13 @@ impl Scene<'_> {
                 .help("write `- key: value` with a blank");
         }
         let key = line.start + before.len() - before.trim_start().len();
+        if before.trim_start().starts_with("- ") {
+            return SyntaxError::new(
+                self.span(key..at.max(key)),
+                "an item stands below a line that already has a value",
+            )
+            .help("write the key of its list above it, or align it with the other items of that");
+        }
         SyntaxError::new(self.span(key..at.max(key)), "a key stands below a line that already has a value")
             .help("align it with the key that it belongs to")
     }

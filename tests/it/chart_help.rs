@@ -247,7 +247,11 @@ fn usual_slips_in_a_template_are_explained() {
     let Some((chart, write)) = begin_chart("") else { return };
     write("templates/web.yaml", &format!("{{{{- if true }}}}\n{WEB}{{{{-end }}}}\n"));
     advises(&chart, "syntax-error", "write a space behind `{{-`");
-    for (action, help) in [("{{ if true }}", "close each `if`"), ("{{ .Values.a-b }}", "by `index .Values")] {
+    for (action, help) in [
+        ("{{ if true }}", "close each `if`"),
+        ("{{ - if true }}", "right at its brackets"),
+        ("{{ .Values.a-b }}", "by `index .Values"),
+    ] {
         write("templates/web.yaml", &format!("{action}\n{WEB}"));
         advises(&chart, "syntax-error", help);
     }

@@ -416,3 +416,43 @@ fn the_manual_of_a_library_is_no_template() {
     let report = report(project.path(), &["--isolated"]).to_string();
     assert!(report.contains("missing-pdb") && !report.contains("README"), "{report}");
 }
+
+#[test]
+fn findings_have_their_lines_while_the_image_is_left_to_users() {
+    let Some((project, write)) = chart(3, false) else { return };
+    let place = || report(project.path(), &["--isolated", "--select=missing-pdb"])["diagnostics"][0]["line"].clone();
+    let with_image = place();
+    write("charts/web/values.yaml", "image:\nreplicas: 3\npdb:\n  enabled: false\n");
+    assert!(with_image.as_u64() > Some(1));
+    assert_eq!(place(), with_image);
+}
+
+#[test]
+fn the_key_for_replicas_is_named_though_no_values_have_it() {
+    let Some((project, write)) = chart(1, false) else { return };
+    write("charts/web/values.yaml", "image: example/web:1\npdb: {enabled: false}\n");
+    write("charts/web/templates/web.yaml", &web_with("").replace("replicas: 3", "replicas: {{ .Values.pods }}"));
+    advises(&project, "single-replica", "`replicas` is `pods` in the chart's values");
+}
+
+#[test]
+fn the_budget_of_a_chart_may_be_too_loose_for_a_quorum() {
+    let Some((project, write)) = chart(3, false) else { return };
+    write(
+        "charts/web/templates/web.yaml",
+        "apiVersion: apps/v1\nkind: StatefulSet\nmetadata: {name: web}\nspec:\n  replicas: 3\n  \
+         selector: {matchLabels: {app: web}}\n  template:\n    metadata: {labels: {app: web}}\n    spec:\n      \
+         containers: [{name: web, image: 'bitnami/consul:1.14', env: [{name: CONSUL_BOOTSTRAP_EXPECT, value: '3'}]}]\n",
+    );
+    advises(&project, "quorum-pdb-too-loose", "`pdb.enabled` adds it; see that it lets only one member go");
+}
+
+#[test]
+fn a_template_of_values_is_not_for_every_folder_of_one_name() {
+    let Some((project, write)) = chart(3, true) else { return };
+    write(".git/HEAD", "");
+    write("other/web/Chart.yaml", "apiVersion: v2\nname: other\nversion: 1.0.0\n");
+    write("other/web/values.yaml", "grace: 30\n");
+    write("other/web/values.yaml.tpl", "grace: ${GRACE}\n");
+    assert!(diff(project.path(), "missing-prestop-delay").contains("preStop"));
+}

@@ -96,6 +96,12 @@ impl Process<'_> {
         image.is_some_and(|image| BARE.iter().any(|name| image.is_official(name)))
     }
 
+    /// Whether it is a server for development, which has no handler for SIGTERM unless somebody sets one.
+    pub fn may_lack_handler(&self) -> bool {
+        let command = &self.entry.command;
+        has_no_handler(command) || command.iter().skip_while(|it| *it != "flask").any(|it| it == "run")
+    }
+
     /// Whether it takes work from a queue until it is told to stop.
     pub(in crate::cluster) fn fetches(&self) -> bool {
         let ends = |word: &String| ["--burst", "--detach", "--once", "--stop-when-empty"].contains(&word.as_str());

@@ -69,6 +69,17 @@ pub struct Missed<'c> {
 }
 
 impl Store<'_> {
+    /// Whether it could not write to a new disk, which belongs to root.
+    pub fn lacks_volume_group(&self) -> bool {
+        let container = self.container;
+        let by_image = || {
+            system_of(container).is_some_and(|it| it.rootless)
+                || container.image().is_some_and(|it| it.contains("bitnami"))
+        };
+        container.workload.template.as_ref().is_some_and(|pod| !pod.spec.has_volume_group)
+            && container.is_root.map_or_else(by_image, |is_root| !is_root)
+    }
+
     /// The server that has to keep its data, too: with those of an earlier ZooKeeper, Kafka does not start.
     pub fn partner(&self) -> Option<&'static str> {
         let partner = system_of(self.container)?.partner.as_ref()?;

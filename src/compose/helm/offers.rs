@@ -54,7 +54,11 @@ pub(super) fn offers(chart: &Chart<'_>, templates: &Templates<'_>) -> Vec<Offer>
         let how = if set.is_some() { "adds it" } else { "in the values adds it" };
         let amount = || {
             let missing = amount_to_give(template, &file.below, condition);
-            missing.map(|amount| format!(", together with `{amount}: 1`")).or_else(|| high_minimum(&file.below, &path))
+            let whole = || is_printed_whole(file.text, &path).then(|| ", with `maxUnavailable: 1` in it".to_owned());
+            missing
+                .map(|amount| format!(", together with `{amount}: 1`"))
+                .or_else(whole)
+                .or_else(|| high_minimum(&file.below, &path))
         };
         let with = (adds == "PodDisruptionBudget").then(amount).flatten().unwrap_or_default();
         Some(Offer {
@@ -65,6 +69,13 @@ pub(super) fn offers(chart: &Chart<'_>, templates: &Templates<'_>) -> Vec<Offer>
         })
     };
     conditional(templates, MISSED).into_iter().filter_map(offer).collect()
+}
+
+/// Whether a template prints all that is in a key of the values, as the fields of a `spec`.
+fn is_printed_whole(template: &str, path: &[At]) -> bool {
+    let Some(At::Key(key)) = path.last() else { return false };
+    let marks = [format!(".{key} | "), "toYaml ".to_owned(), "indent 2".to_owned()];
+    template.lines().any(|line| marks.iter().all(|it| line.contains(it)))
 }
 
 /// A field or a kind of object that a template prints only if a key of the values says so.
@@ -169,6 +180,13 @@ mod tests {
             let offers = offered(text, &format!("pdb: {{made: false, minAvailable: {least}}}\n"));
             assert_eq!(offers[0].message.ends_with("leaves a pod to spare"), warns, "{least}");
         }
+    }
+
+    #[test]
+    fn the_switch_may_be_the_budget_itself() {
+        let text =
+            "{{ if .Values.pdb }}\nkind: PodDisruptionBudget\nspec:\n{{ toYaml .Values.pdb | indent 2 }}\n{{ end }}";
+        assert_eq!(offered(text, "pdb: {}\n")[0].message, "`pdb` adds it, with `maxUnavailable: 1` in it");
     }
 
     #[test]

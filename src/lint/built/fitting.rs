@@ -5,6 +5,8 @@ use crate::cluster::is_kustomization;
 use crate::compose::places::Piece;
 use crate::document::Document;
 use crate::finding::Finding;
+use crate::lint::locate::object_at;
+use crate::model::{Body, Label};
 use crate::source::SourceId;
 use crate::words::{IN_TWO_STEPS, OF_THE_PODS, OWN_VALUE};
 
@@ -60,7 +62,12 @@ impl Carrier<'_> {
             let key = self.text().get(..value.start as usize).and_then(|before| before.rsplit('\n').next());
             key.is_some_and(|key| key.ends_with(": ") && help.contains(&format!("`{}", key.trim_start())))
         };
-        let values = self.pieces_of(finding.span).iter().filter(is_advised);
+        let labels = finding.related.iter().filter_map(|it| match &object_at(&self.world.file, it.span)?.body {
+            Body::Workload(stranger) => Some(&stranger.template.as_ref()?.labels.entries),
+            _ => None,
+        });
+        let places = labels.take(1).flatten().map(Label::place).chain([finding.span]);
+        let values = places.flat_map(|it| self.pieces_of(it)).filter(is_advised);
         let mut files = values.filter_map(|value| self.project.file(value.place.source));
         let path = &files.find(|file| is_kustomization(file.source.location()))?.source.path;
         Some(format!(

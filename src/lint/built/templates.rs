@@ -9,7 +9,7 @@ use crate::compose::helm::values_in;
 use crate::compose::places::Piece;
 use crate::compose::{Offer, Remark, SELECTOR};
 use crate::finding::{Finding, Label};
-use crate::lint::{File, locate};
+use crate::lint::{Fields, File, locate};
 use crate::source::Span;
 use crate::words::noted;
 use crate::yaml::indentation;
@@ -76,8 +76,13 @@ impl Carrier<'_> {
             "quorum-even-replicas" if template.contains("until ") && help.contains("members first") => {
                 help.replacen("members first", "members first, unless the template makes that from the number", 1)
             }
-            "missing-readiness-probe" if switch.is_some_and(|it| !is_for_probe(&it.message)) => help,
-            "missing-prestop-delay" | "missing-readiness-probe" => match switch {
+            "missing-readiness-probe" => match switch.filter(|it| is_for_probe(&it.message)) {
+                Some(it) => {
+                    format!("try the one that the chart has, which may be off for a reason: {}; or {help}", it.message)
+                }
+                None => help,
+            },
+            "missing-prestop-delay" => match switch {
                 Some(it) => format!("switch on the one that the chart has: {}; or, in its place, {help}", it.message),
                 None => help,
             },
@@ -97,7 +102,11 @@ impl Carrier<'_> {
             _ => self.by_key(&help, place).unwrap_or(help),
         };
         if self.is_packed(origin) {
-            return noted(&help, "the template is in a packed chart: by a key of its values, or by a post-renderer");
+            let located = locate::locate([place].into_iter(), |_| Some(&self.world.file), Fields::Named);
+            let field = located.first().map(|(_, path, _)| path).filter(|it| !it.is_empty());
+            let of = field.map(|path| format!(" of `{path}`")).unwrap_or_default();
+            let note = format!("the template{of} is in a packed chart: by a key of its values, or by a post-renderer");
+            return noted(&help, &note);
         }
         if self.is_in_shared_selector(rule, place) {
             return noted(
@@ -132,12 +141,16 @@ impl Carrier<'_> {
         // Other containers, probes and hooks have these, too.
         let marked =
             self.text().get(place.start as usize..)?.split(':').next().filter(|it| ["args", "command"].contains(it));
-        let mut fields = OF_OBJECTS.iter().copied().chain(marked).filter(|it| help.contains(&format!("`{it}: ")));
+        // Where a key has set the number, the help has that key already.
+        let unset =
+            (!self.remarks(place).any(Remark::is_key) && help.contains("set `replicas: ")).then_some("replicas");
+        let mut fields =
+            OF_OBJECTS.iter().copied().chain(marked).chain(unset).filter(|it| help.contains(&format!("`{it}: ")));
         fields.find_map(|field| {
             let is_it = |it: &Span| self.text().get(it.start as usize..).is_some_and(|it| it.starts_with(field));
             let origin = self.world.origin(related.iter().map(|it| it.span).find(is_it).unwrap_or(place));
             let key = keys::of_field(self.project.file(origin.source)?.whole_text()?, origin, field)?;
-            (key.rsplit('.').next() != Some(field))
+            (key.rsplit('.').next() != Some(field) || unset == Some(field))
                 .then(|| noted(help, &format!("`{field}` is `{key}` in the chart's values")))
         })
     }

@@ -99,6 +99,7 @@ pub(super) fn pod_spec(reader: &Reader, at: At<'_>) -> PodSpec {
         priority_class: fields.text("priorityClassName"),
         volumes: volumes.iter().map(volume).collect(),
         device_claims: fields.items("resourceClaims").into_iter().filter_map(device_claim).collect(),
+        has_volume_group: security(at.node, "fsGroup").is_some(),
         local_storage: volumes.iter().any(is_local),
         tolerations: tolerations.iter().map(toleration).collect(),
         requests: fields.fields("resources", &RESOURCES).as_ref().map(requests).unwrap_or_default(),
@@ -132,6 +133,7 @@ fn container(fields: &Fields<'_, '_>, pod: Node<'_>) -> Container {
             .map(Box::from),
         env: fields.each("env", &ENV_VAR).iter().filter_map(env_var).collect(),
         env_from: !fields.items("envFrom").is_empty(),
+        is_root: is_root(fields, pod),
         lifecycle: lifecycle_of(fields, &ports).map(Box::new),
         readiness: probe_of(fields, "readinessProbe", &ports).map(Box::new),
         liveness: probe_of(fields, "livenessProbe", &ports).map(Box::new),
@@ -148,6 +150,20 @@ fn container(fields: &Fields<'_, '_>, pod: Node<'_>) -> Container {
         limits: resources.as_ref().map(limits).unwrap_or_default(),
         has_unknown_resources: fields.get("resources").is_some_and(|at| has_unknown_amount(at.node)),
         overrun: resources.as_ref().and_then(overrun),
+    }
+}
+
+/// A field in the `securityContext` of a pod.
+fn security<'t>(pod: Node<'t>, name: &str) -> Option<Value<'t>> {
+    Some(pod.get("securityContext")?.value.get(name)?.value.value())
+}
+
+fn is_root(container: &Fields<'_, '_>, pod: Node<'_>) -> Option<bool> {
+    let own = container.get("securityContext");
+    let said = |name| own.and_then(|at| at.node.get(name)).map(|it| it.value.value()).or_else(|| security(pod, name));
+    match said("runAsUser") {
+        Some(Value::Int(user)) => Some(user == 0),
+        _ => (said("runAsNonRoot")? == Value::Bool(true)).then_some(false),
     }
 }
 

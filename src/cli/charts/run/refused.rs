@@ -86,6 +86,9 @@ impl Run<'_> {
         let span = place.filter(|_| !OF_SCAFFOLDS.iter().any(|mark| text.contains(mark)))?;
         // Of "bad number syntax" Helm only passes on the letters that were taken for a number.
         let (words, help) = match words.strip_prefix("\"-").filter(|_| text.contains("{{-")) {
+            _ if words == "\"-\"" => {
+                ("a minus stands alone", Some("write it right at its brackets: `{{- ` or ` -}}`".to_owned()))
+            }
             Some(_) => ("a minus right before a word begins a number", Some("write a space behind `{{-`".to_owned())),
             None => (words.as_str(), help_for(&words).map(str::to_owned)),
         };

@@ -36,6 +36,8 @@ pub(super) struct System {
     #[serde(default)]
     solitary: bool,
     #[serde(default)]
+    pub(super) rootless: bool,
+    #[serde(default)]
     begins_in: Option<String>,
     #[serde(default)]
     pub(super) variables: Vec<String>,
