@@ -120,7 +120,7 @@ fn days_of<'q>(top: &Path, asked: &Asked<'q>, question: &Question<'_>) -> Option
 /// Where manifests are changed: in themselves, and in all that lies beside a kustomization or a chart, such as values.
 fn paths(top: &Path, manifests: &[PathBuf]) -> Option<Vec<String>> {
     let place = |manifest: &PathBuf| {
-        let folder = folder_of(manifest)?;
+        let folder = folder_of(top, manifest)?;
         let is_whole = folder != top && [CHART, "kustomization.yaml"].iter().any(|file| folder.join(file).is_file());
         within(top, if is_whole { folder } else { manifest })
     };
@@ -130,13 +130,13 @@ fn paths(top: &Path, manifests: &[PathBuf]) -> Option<Vec<String>> {
     (!paths.is_empty() && paths.len() <= MOST_PATHS).then_some(paths)
 }
 
-/// The folder that a manifest is changed in: the whole chart for a template, with those that it is a part of.
-fn folder_of(manifest: &Path) -> Option<&Path> {
+/// The folder that a manifest is changed in: the whole chart for a template, with those below the top that it is a part of.
+fn folder_of<'m>(top: &Path, manifest: &'m Path) -> Option<&'m Path> {
     let folder = manifest.parent()?;
     let mut charts = folder.ancestors().filter(|above| above.ends_with("templates")).filter_map(Path::parent);
     let chart = charts.find(|chart| chart.join(CHART).is_file());
     let wholes = std::iter::successors(chart, |part| {
-        part.parent().filter(|it| it.ends_with("charts"))?.parent().filter(|it| it.join(CHART).is_file())
+        part.parent().filter(|it| it.ends_with("charts"))?.parent().filter(|it| *it != top && it.join(CHART).is_file())
     });
     Some(wholes.last().unwrap_or(folder))
 }
@@ -292,7 +292,7 @@ type Parts<'q> = BTreeMap<&'q str, BTreeSet<String>>;
 /// Those of some files that count with their own application.
 fn parts<'q>(top: &Path, files: &[(&'q str, PathBuf)], question: &Question<'_>) -> Parts<'q> {
     let places = |(file, path): &(&'q str, PathBuf)| {
-        let own = folder_of(path).filter(|folder| *folder != top).unwrap_or(path);
+        let own = folder_of(top, path).filter(|folder| *folder != top).unwrap_or(path);
         let appliers = question.files.get(file).map(|id| (question.appliers)(*id)).unwrap_or_default();
         let appliers = appliers.into_iter().map(|folder| PathBuf::from(folder.replace('/', MAIN_SEPARATOR_STR)));
         let all = appliers.filter_map(|folder| within(top, &folder)).filter(|folder| !folder.is_empty());
@@ -347,14 +347,16 @@ mod tests {
     #[test]
     fn a_template_is_changed_in_its_chart_however_deep_it_lies() {
         let chart = tempfile::tempdir().unwrap();
+        let top = chart.path().parent().unwrap();
         let template = chart.path().join("templates/web/deployment.yaml");
-        assert_eq!(super::folder_of(&template), template.parent());
+        assert_eq!(super::folder_of(top, &template), template.parent());
         std::fs::write(chart.path().join(super::CHART), "name: shop\n").unwrap();
-        assert_eq!(super::folder_of(&template), Some(chart.path()));
+        assert_eq!(super::folder_of(top, &template), Some(chart.path()));
 
         let part = chart.path().join("charts/cart");
         std::fs::create_dir_all(&part).unwrap();
         std::fs::write(part.join(super::CHART), "name: cart\n").unwrap();
-        assert_eq!(super::folder_of(&part.join("templates/deployment.yaml")), Some(chart.path()));
+        assert_eq!(super::folder_of(top, &part.join("templates/deployment.yaml")), Some(chart.path()));
+        assert_eq!(super::folder_of(chart.path(), &part.join("templates/deployment.yaml")), Some(&*part));
     }
 }

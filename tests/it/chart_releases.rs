@@ -446,13 +446,3 @@ fn the_budget_of_a_chart_may_be_too_loose_for_a_quorum() {
     );
     advises(&project, "quorum-pdb-too-loose", "`pdb.enabled` adds it; see that it lets only one member go");
 }
-
-#[test]
-fn a_template_of_values_is_not_for_every_folder_of_one_name() {
-    let Some((project, write)) = chart(3, true) else { return };
-    write(".git/HEAD", "");
-    write("other/web/Chart.yaml", "apiVersion: v2\nname: other\nversion: 1.0.0\n");
-    write("other/web/values.yaml", "grace: 30\n");
-    write("other/web/values.yaml.tpl", "grace: ${GRACE}\n");
-    assert!(diff(project.path(), "missing-prestop-delay").contains("preStop"));
-}

@@ -356,6 +356,8 @@ fn what_is_moved_keeps_its_history() {
         assert_eq!(blocks(here), is_in_use, "the project, {days:?}");
         work_on(here, "other/ingress.yaml", INGRESS, &[80, 50, 20, 5]);
         assert_eq!(blocks(here), is_in_use, "one application, {days:?}");
+        work_on(here, "k8s/ingress.yaml", INGRESS, &[4]);
+        assert!(!blocks(here), "taken out, {days:?}");
     }
 }
 

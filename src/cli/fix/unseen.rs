@@ -77,9 +77,7 @@ impl<'s> Unseen<'s> {
             let is_overruled = |it: &Change| {
                 matches!(it.effect, Effect::Cluster(_)) && self.settings.of(source.location()).names_version
             };
-            let found = changes
-                .iter()
-                .find(|it| it.effect.meets(diagnostic, Path::new(source.location()), charts) && !is_overruled(it));
+            let found = changes.iter().find(|it| it.effect.meets(diagnostic, charts) && !is_overruled(it));
             let Some(Change { file, effect }) = found else { continue };
             let finding = &mut diagnostic.finding;
             (finding.fix, finding.repair) = (None, None);

@@ -5,16 +5,19 @@ use std::collections::{BTreeMap, BTreeSet};
 use super::{CHANGES, MOST_PATHS, Parts, Past, all_of, with_folders};
 use crate::config::Date;
 
-/// Has git print what was moved by the commits that it is asked about, wherever from. Of more than 200 files it only finds
-/// those that stayed as they were.
-const MOVES: [&str; 6] = ["--full-diff", "--find-renames", "-l200", "--diff-filter=R", "--name-status", "--format="];
+/// Has git print what was moved unchanged by the commits that it is asked about, wherever from. For that it reads no file.
+const MOVES: [&str; 5] = ["--full-diff", "--find-renames=100%", "--diff-filter=R", "--name-status", "--format="];
 
 impl Past<'_> {
     /// For each part that something was moved into, the days on which that changed before. To move it is no change.
     pub(super) fn days_elsewhere<'q>(&self, parts: &Parts<'q>) -> Option<BTreeMap<&'q str, BTreeSet<Date>>> {
+        // What leaves a folder in which others stay may have been put out of use.
+        let is_gone = |old: &str| with_folders(old).next().is_some_and(|folder| !self.top.join(folder).exists());
         let mut heirs: BTreeMap<String, Vec<&str>> = BTreeMap::new();
         self.read(&MOVES, all_of(parts)?, |line| {
-            if let [_, old, new] = line.split('\t').collect::<Vec<_>>()[..] {
+            if let [_, old, new] = line.split('\t').collect::<Vec<_>>()[..]
+                && is_gone(old)
+            {
                 for (part, places) in parts {
                     let has = |path| with_folders(path).any(|it| places.contains(it));
                     if has(new) && !has(old) {

@@ -2,7 +2,7 @@
 
 use std::cell::LazyCell;
 use std::collections::BTreeSet;
-use std::path::{Path, PathBuf};
+use std::path::Path;
 
 use crate::cli::beside::read;
 use crate::cli::called::is_of_tasks;
@@ -21,8 +21,6 @@ const OF_CHARTS: &[&str] = &["chart", "chartPath", "chart_ref"];
 pub(super) enum Effect {
     /// It gives values to the chart in a folder of this name.
     Values(String),
-    /// It gives them to the chart in this folder.
-    ValuesAt(PathBuf),
     /// It gives them to a chart that it does not name.
     AnyValues,
     /// It patches an object whose kind and name are among these.
@@ -43,7 +41,7 @@ pub(super) enum Effect {
 
 impl Effect {
     /// `charts` are the names of the folders of those that the finding is in.
-    pub(super) fn meets(&self, diagnostic: &Diagnostic, file: &Path, charts: &[String]) -> bool {
+    pub(super) fn meets(&self, diagnostic: &Diagnostic, charts: &[String]) -> bool {
         let writes =
             |word: &str| diagnostic.finding.fix.iter().flat_map(|fix| &fix.edits).any(|it| it.text.contains(word));
         let sleeps = || writes("sleep:") || writes("\"sleep\":");
@@ -56,7 +54,6 @@ impl Effect {
             Self::Cluster(version) => sleeps() || writes("policy/v1") && !Feature::PolicyV1.is_in(*version),
             Self::OldWebhook => sleeps(),
             Self::Values(named) => charts.contains(named),
-            Self::ValuesAt(chart) => file.starts_with(chart),
             Self::AnyValues => !charts.is_empty(),
             Self::Patch(words) => {
                 diagnostic.object.as_ref().is_some_and(|it| words.contains(&it.kind) && words.contains(&it.name))
@@ -107,11 +104,7 @@ pub(super) fn by_component(file: &Path, recipe: &str) -> Option<Effect> {
 pub(super) fn by_template(file: &Path, text: &str, charts: &[&Path]) -> Vec<Effect> {
     let is_one = file.extension().is_some_and(|end| ["j2", "tftpl", "tmpl", "tpl"].iter().any(|it| end == *it));
     let fit = charts.iter().take_while(|_| is_one).filter(|chart| are_values_for(file, text, chart));
-    let effect = |chart: &&Path| match by_values(Some(name_of(chart)), text)? {
-        Effect::Values(_) => Some(Effect::ValuesAt(chart.to_path_buf())),
-        other => Some(other),
-    };
-    fit.filter_map(effect).collect()
+    fit.filter_map(|chart| by_values(Some(name_of(chart)), text)).collect()
 }
 
 fn kustomization_beside(file: &Path) -> Option<String> {
