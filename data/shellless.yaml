@@ -29,8 +29,8 @@
 - {image: "registry.k8s.io/kube-scheduler", since: "1.19", source: "https://github.com/kubernetes/kubernetes/blob/v1.19.0/CHANGELOG/CHANGELOG-1.19.md"}
 - {image: "registry.k8s.io/kube-state-metrics/*", source: "https://github.com/kubernetes/kube-state-metrics/blob/main/Dockerfile"}
 - {image: "registry.k8s.io/metrics-server/*", source: "https://github.com/kubernetes-sigs/metrics-server/blob/master/Dockerfile"}
-# A static bash as /bin/sh, for a migration script, and nothing else.
 - {image: "registry.k8s.io/prometheus-adapter/*", source: "https://github.com/kubernetes-sigs/prometheus-adapter/blob/01919d0ef11859bc214e0c8a8bd5368afd9d47f7/Dockerfile"}
+# A static bash as /bin/sh, for a migration script, and nothing else.
 - {image: "registry.k8s.io/etcd", has: [sh], since: "3.4.9", source: "https://github.com/kubernetes/kubernetes/pull/91171"}
 - {image: "registry.k8s.io/sig-storage/csi-node-driver-registrar", source: "https://github.com/kubernetes-csi/node-driver-registrar/blob/master/Dockerfile"}
 - {image: "registry.k8s.io/sig-storage/csi-provisioner", source: "https://github.com/kubernetes-csi/external-provisioner/blob/master/Dockerfile"}

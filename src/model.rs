@@ -106,6 +106,12 @@ impl Object {
         !is_aside || self.misnamed.is_some()
     }
 
+    /// Whether a finding may stand in it, if only about its version.
+    pub(crate) fn may_be_reported(&self) -> bool {
+        let has_versions = matches!(self.body, Body::ApiService(_) | Body::PriorityClass(_) | Body::StorageClass(_));
+        self.is_analysed() || has_versions && !self.api_version.ends_with("/v1")
+    }
+
     /// The name, or `""`.
     pub fn name(&self) -> &str {
         self.metadata.name.known().map_or("", |name| name)

@@ -110,7 +110,7 @@ fn read_text(id: SourceId, source: Source, text: &str, join: Join<'_>) -> (File,
             if !may_be_list || file.read_list(id, text, range.clone(), number, join).is_none() {
                 file.read_document(id, text, range.clone(), number, margin.as_ref());
             }
-            if file.problems.len() > problems || file.objects.iter().skip(objects).any(Object::is_analysed) {
+            if file.problems.len() > problems || file.objects.iter().skip(objects).any(Object::may_be_reported) {
                 documents.push(range.clone());
             }
         }
@@ -296,7 +296,7 @@ impl File {
     }
 
     fn is_silent(&self) -> bool {
-        self.problems.is_empty() && !self.objects.iter().any(Object::is_analysed)
+        self.problems.is_empty() && !self.objects.iter().any(Object::may_be_reported)
     }
 
     /// Reads a List object by object, perhaps several at a time, so that there is never a tree of all of it. `None` where

@@ -118,8 +118,19 @@ impl Route {
 
     /// The same for one host.
     pub(crate) fn is_known_at_home(host: &str) -> bool {
-        let endings =
-            [".local", ".localhost", ".lan", ".home", ".home.arpa", ".test", ".nip.io", ".sslip.io", ".xip.io"];
+        let endings = [
+            ".local",
+            ".localhost",
+            ".lan",
+            ".home",
+            ".home.arpa",
+            ".test",
+            ".nip.io",
+            ".sslip.io",
+            ".xip.io",
+            ".localtest.me",
+            ".lvh.me",
+        ];
         host == "localhost" || endings.iter().any(|ending| host.ends_with(ending))
     }
 }

@@ -288,7 +288,8 @@ fn finding(cluster: &Cluster, workload: WorkloadRef<'_>, rejection: &Rejection<'
 
 fn misnamed(refused: &str, name: &Spanned<String>) -> Finding {
     let takes = "which takes small letters, digits and dashes";
-    let message = format!("{refused}: `{}` is no valid name, {takes}{}", name.value, foreign(name));
+    let written = if name.is_empty() { "\"\"" } else { &name.value };
+    let message = format!("{refused}: `{written}` is no valid name, {takes}{}", foreign(name));
     Finding::at(name.span, message).label("no valid name").help("write another name, wherever it is used")
 }
 

@@ -661,6 +661,41 @@ fn a_hook_that_nobody_can_add_to_a_packed_chart_is_an_info() {
 }
 
 #[test]
+fn what_is_in_a_packed_chart_is_named_by_its_field() {
+    let Some((project, write)) = begin_chart("source") else { return };
+    write("source/templates/web.yaml", &served("  replicas: 1\n"));
+    pack_source(&project, &write);
+    let found = &report(project.path(), &["--isolated", "--select=single-replica"])["diagnostics"][0];
+    assert!(
+        found["help"].as_str().unwrap().contains("the template of `spec.replicas` is in a packed chart"),
+        "{found}"
+    );
+    assert!(!found["related"].to_string().contains("clients reach it here"), "{found}");
+}
+
+#[test]
+fn a_name_from_a_packed_library_stands_where_it_is_included() {
+    let Some((project, write)) = begin_chart("source") else { return };
+    write("source/templates/_name.tpl", "{{ define \"name\" }}{{ .Chart.Name }}{{ end }}");
+    pack_source(&project, &write);
+    write(
+        "templates/pod.yaml",
+        "apiVersion: v1\nkind: Pod\nmetadata:\n  name: {{ include \"name\" . }}\nspec: {containers: [{name: web, image: web}]}\n",
+    );
+    let found = &report(project.path(), &["--isolated", "--select=bare-pod"])["diagnostics"][0];
+    assert_eq!((found["file"].as_str(), found["line"].as_u64()), (Some("templates/pod.yaml"), Some(4)));
+}
+
+#[test]
+fn a_document_behind_two_separators_has_its_template() {
+    let Some((project, write)) = begin_chart("") else { return };
+    write("templates/web.yaml", &format!("{}---\n---\n{}", WEB.replace("web", "first"), WEB));
+    let report = report(project.path(), &["--isolated", "--select=missing-prestop-delay"]);
+    let files: Vec<_> = report["diagnostics"].as_array().unwrap().iter().map(|it| it["file"].as_str()).collect();
+    assert_eq!(files, [Some("templates/web.yaml"); 2]);
+}
+
+#[test]
 fn the_makers_of_a_packed_chart_may_want_requests_for_unready_pods() {
     let Some((project, write)) = begin_chart("source") else { return };
     let service =

@@ -283,3 +283,9 @@ fn the_address_that_counts_is_the_one_that_an_overlay_has() {
         assert_eq!(first_finding("missing-pdb", &files)["severity"], severity, "{written} {patched}");
     }
 }
+
+#[test]
+fn an_old_storage_class_has_its_line() {
+    let class = "kind: StorageClass\napiVersion: storage.k8s.io/v1beta1\nmetadata: {name: fast}\nprovisioner: disks\n";
+    assert_eq!(first_finding("kind-not-served", &[("k8s/class.yaml", class)])["line"], 2);
+}

@@ -124,7 +124,7 @@ impl Run<'_> {
 
     /// What Helm prints for it.
     pub(super) fn plain(&self) -> Result<String, Refusal> {
-        self.template(self.layout, Copy::plain)
+        self.template(self.layout, Copy::plain).map(|text| with_sources(&text))
     }
 
     /// What the templates print with marks. `texts` are theirs.
@@ -286,6 +286,16 @@ impl Run<'_> {
         }
         all.key()
     }
+}
+
+/// Where a template prints `---` twice in a row, Helm leaves the second one between a document and its `# Source:`.
+fn with_sources(text: &str) -> String {
+    const SOURCE: &str = "\n# Source: ";
+    let joined = |document| match str::split_once(document, '\n') {
+        Some((path, rest)) if rest.starts_with("---\n") => format!("{path}{}", rest.trim_start_matches('-')),
+        _ => document.to_owned(),
+    };
+    text.split(SOURCE).map(joined).collect::<Vec<_>>().join(SOURCE)
 }
 
 fn said(error: &std::io::Error) -> Refusal {

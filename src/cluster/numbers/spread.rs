@@ -254,13 +254,13 @@ fn is_about(selector: &Selector, labels: &Labels) -> bool {
 }
 
 /// Whether a selector differs from the pods' labels in a detail: one label of several, or a part of a value.
-/// One that lists unlike values for a label is about several applications.
+/// One whose values for a label begin with different words is about several applications.
 fn resembles(selector: &Selector, labels: &Labels) -> bool {
-    let is_alike = |(key, wanted): (&str, &str)| {
-        labels.value(key).is_some_and(|actual| wanted.starts_with(actual) || actual.starts_with(wanted))
-    };
-    let are_alike = |key| selector.wanted().filter(|(other, _)| *other == key).all(is_alike);
-    selector
-        .wanted()
-        .any(|(key, wanted)| labels.value(key) == Some(wanted) || is_alike((key, wanted)) && are_alike(key))
+    selector.wanted().any(|(key, wanted)| {
+        let Some(actual) = labels.value(key) else { return false };
+        let mut listed = selector.wanted().filter(|(other, _)| *other == key);
+        wanted == actual
+            || (wanted.starts_with(actual) || actual.starts_with(wanted))
+                && listed.all(|(_, value)| value.split('-').next() == wanted.split('-').next())
+    })
 }

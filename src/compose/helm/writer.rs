@@ -71,7 +71,12 @@ impl Writer<'_, '_> {
         if !is_next {
             return;
         }
-        let Some((place, verbatim, actions)) = self.place(&range) else {
+        // The definition of a name may be in a packed library.
+        let by_library = || {
+            let (first, _) = self.trace.at(self.offset(range.start).filter(|_| scalar.is_some())?)?;
+            Some((self.asked_for(path, &first.actions)?, false, first.actions.as_slice()))
+        };
+        let Some((place, verbatim, actions)) = self.place(&range).or_else(by_library) else {
             return self.push_packed(range, path, scalar, out);
         };
         // A name that a definition makes says nothing there: what counts is where it is asked for.

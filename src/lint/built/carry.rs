@@ -75,9 +75,11 @@ impl<'w> Carrier<'w> {
         };
         let repair = finding.repair.as_ref().filter(|_| otherwise.is_none());
         let remarks = self.remarks(place).filter(|remark| !remark.is_key() || remark.place != span);
+        // All of a packed chart has one place.
+        let related = finding.related.iter().map(related).filter(|it| it.span != span || !self.is_packed(span));
         let carried = Finding {
             span,
-            related: finding.related.iter().map(related).chain(remarks.map(label)).chain(offer.clone()).collect(),
+            related: related.chain(remarks.map(label)).chain(offer.clone()).collect(),
             repair: repair
                 .filter(|_| !is_chart)
                 .and_then(|repair| self.repair(repair, shared.allows(self, rule.id, repair)?)),

@@ -142,8 +142,10 @@ impl Carrier<'_> {
         let marked =
             self.text().get(place.start as usize..)?.split(':').next().filter(|it| ["args", "command"].contains(it));
         // Where a key has set the number, the help has that key already.
-        let unset =
-            (!self.remarks(place).any(Remark::is_key) && help.contains("set `replicas: ")).then_some("replicas");
+        let is_unset = help.contains("set `replicas: ")
+            && !self.remarks(place).any(Remark::is_key)
+            && keys::document(self.text(), place).is_some_and(|printed| printed.contains("\n  replicas:"));
+        let unset = is_unset.then_some("replicas");
         let mut fields =
             OF_OBJECTS.iter().copied().chain(marked).chain(unset).filter(|it| help.contains(&format!("`{it}: ")));
         fields.find_map(|field| {

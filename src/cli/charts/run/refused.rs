@@ -85,8 +85,8 @@ impl Run<'_> {
         let (place, words) = self.locate(said);
         let span = place.filter(|_| !OF_SCAFFOLDS.iter().any(|mark| text.contains(mark)))?;
         // Of "bad number syntax" Helm only passes on the letters that were taken for a number.
-        let (words, help) = match words.strip_prefix("\"-").filter(|_| text.contains("{{-")) {
-            _ if words == "\"-\"" => {
+        let (words, help) = match words.strip_prefix("\"-").filter(|rest| *rest != "\"" && text.contains("{{-")) {
+            _ if words == "\"-\"" && (text.contains("{{ - ") || text.contains(" - }}")) => {
                 ("a minus stands alone", Some("write it right at its brackets: `{{- ` or ` -}}`".to_owned()))
             }
             Some(_) => ("a minus right before a word begins a number", Some("write a space behind `{{-`".to_owned())),
