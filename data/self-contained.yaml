@@ -59,7 +59,6 @@
 - {name: pushgateway, source: "https://github.com/prometheus/pushgateway"}
 - {name: pyroscope, source: "https://grafana.com/docs/pyroscope/latest/configure-server/storage/configure-disk-storage/"}
 - {name: registry, source: "https://distribution.github.io/distribution/about/deploying/#load-balancing-considerations"}
-- {name: sealed-secrets-controller, source: "https://github.com/bitnami/sealed-secrets/issues/1646"}
 - {name: selenium/hub, source: "https://www.selenium.dev/documentation/grid/components/"}
 - {name: sonarqube, source: "https://github.com/SonarSource/helm-chart-sonarqube/issues/201"}
 - {name: spire-server, source: "https://spiffe.io/docs/latest/planning/scaling_spire/"}
