@@ -680,10 +680,10 @@ fn a_name_from_a_packed_library_stands_where_it_is_included() {
     pack_source(&project, &write);
     write(
         "templates/pod.yaml",
-        "apiVersion: v1\nkind: Pod\nmetadata:\n  name: {{ include \"name\" . }}\nspec: {containers: [{name: web, image: web}]}\n",
+        "apiVersion: v1\nkind: Pod\nspec: {containers: [{name: web, image: web}]}\nmetadata:\n  name: {{ include \"name\" . }}\n",
     );
     let found = &report(project.path(), &["--isolated", "--select=bare-pod"])["diagnostics"][0];
-    assert_eq!((found["file"].as_str(), found["line"].as_u64()), (Some("templates/pod.yaml"), Some(4)));
+    assert_eq!((found["file"].as_str(), found["line"].as_u64()), (Some("templates/pod.yaml"), Some(5)));
 }
 
 #[test]

@@ -198,7 +198,8 @@ impl Writer<'_, '_> {
             let place = Span::new(source, to_u32(at), to_u32(at + end + 1 - start));
             return Some((place, true, &first.actions));
         }
-        let to = self.written(last, end)?;
+        // Its end may come from a packed library.
+        let to = self.written(last, end).unwrap_or(from);
         let together = from.source == to.source && from.start <= to.end;
         let place = if together { Span::new(from.source, from.start, to.end.max(from.end)) } else { from };
         Some((place, false, &first.actions))
