@@ -289,3 +289,22 @@ fn an_old_storage_class_has_its_line() {
     let class = "kind: StorageClass\napiVersion: storage.k8s.io/v1beta1\nmetadata: {name: fast}\nprovisioner: disks\n";
     assert_eq!(first_finding("kind-not-served", &[("k8s/class.yaml", class)])["line"], 2);
 }
+
+#[test]
+fn a_kustomization_above_the_overlay_for_production_is_left_over() {
+    let spoiled = |base| format!("resources: [{base}]\nlabels: [{{includeTemplates: true, pairs: {{app: all}}}}]\n");
+    let sound = "resources: [../../base]\n";
+    for (overlay, readme, severity) in
+        [(sound, "", "info"), (sound, "    kubectl apply -k k8s\n", "error"), (&spoiled("../../base"), "", "error")]
+    {
+        let files = [
+            ("README.md", readme),
+            ("order.yaml", &order("tide", "k8s/overlays/production")),
+            ("k8s/kustomization.yaml", &spoiled("base")),
+            ("k8s/base/kustomization.yaml", "resources: [tide.yaml]\n"),
+            ("k8s/base/tide.yaml", TIDE),
+            ("k8s/overlays/production/kustomization.yaml", overlay),
+        ];
+        assert_eq!(first_finding("object-rejected", &files)["severity"], severity, "{overlay}{readme}");
+    }
+}

@@ -264,6 +264,7 @@ impl Worlds {
         let is_aside = |it: &&String| {
             orders_of.is_unnamed_legacy(it, calls)
                 || orders_of.is_switched_off(it, calls)
+                || orders_of.is_superseded(it, calls)
                 || may_be_retired && self.is_retired(it)
         };
         neglected.passed_over.extend(folders.filter(is_aside).cloned());

@@ -12,6 +12,7 @@ use super::orders::is_of_examples;
 use super::paths::{folder_of, up_from};
 use super::pattern::Pattern;
 use super::sets::is_open_set;
+use crate::cluster::is_for_users;
 use crate::compose::roots::{self, Recipe, Recipes, Roots};
 use crate::lint::File;
 
@@ -133,6 +134,23 @@ impl<'w> Told<'w> {
             && !begins_a_cluster(folder)
             && roots::parts(self.recipes, folder).iter().all(|it| !is_shared(it) && !self.orders.contains(it))
             && !Called::new(&calls(folder), self.recipes).may_name(folder)
+    }
+
+    /// Whether a folder that nothing names only begins with its `base`, and somebody is told to build that by an overlay for
+    /// production below it.
+    pub(super) fn is_superseded(&self, folder: &str, calls: Calls<'_>) -> bool {
+        let Some([(base, _)]) = self.recipes.get(folder).map(|recipe| &recipe.names[..]) else { return false };
+        let is_heir = |overlay: &&str| {
+            is_below(overlay, folder)
+                && is_for_users(name_of(overlay))
+                && roots::parts(self.recipes, overlay).contains(base.as_str())
+        };
+        is_base(base)
+            && folder_of(base) == folder
+            && self.delivered.iter().any(is_heir)
+            && !self.is_applied(folder)
+            && !self.leads_to_orders(folder)
+            && !Called::new(&calls(folder), self.recipes).names(folder)
     }
 
     /// Whether somebody is told to build the kustomization of a folder, or Flux finds it.
