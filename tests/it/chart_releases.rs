@@ -446,3 +446,12 @@ fn the_budget_of_a_chart_may_be_too_loose_for_a_quorum() {
     );
     advises(&project, "quorum-pdb-too-loose", "`pdb.enabled` adds it; see that it lets only one member go");
 }
+
+#[test]
+fn a_probe_that_a_chart_leaves_off_is_to_be_tried() {
+    let Some((project, write)) = begin_chart("") else { return };
+    let probe = "{{- if .Values.readinessProbe }}\nreadinessProbe: {tcpSocket: {port: 80}}\n{{- end }}";
+    write("templates/web.yaml", &web_with(probe));
+    write("values.yaml", "readinessProbe: false\n");
+    advises(&project, "missing-readiness-probe", "which may be off for a reason: `readinessProbe` adds it; or ");
+}

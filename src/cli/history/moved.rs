@@ -19,8 +19,7 @@ impl Past<'_> {
                 && is_gone(old)
             {
                 for (part, places) in parts {
-                    let has = |path| with_folders(path).any(|it| places.contains(it));
-                    if has(new) && !has(old) {
+                    if with_folders(new).any(|it| places.contains(it)) {
                         heirs.entry(old.to_owned()).or_default().push(part);
                     }
                 }

@@ -57,8 +57,9 @@ impl<'w> Carrier<'w> {
         let span = self.world.origin(place);
         let offer = self.offer(rule.id, place);
         // Whoever publishes a chart leaves the choice to those who install it.
-        let switch = offer.as_ref().filter(|_| ASK_FOR_BUDGET.contains(&rule.id)).map(|offer| offer.message.clone());
+        let switch = offer.as_ref().filter(|_| ASK_FOR_BUDGET.contains(&rule.id));
         let amount = if rule.id == "quorum-pdb-too-loose" { "; see that it lets only one member go" } else { "" };
+        let switch = switch.map(|offer| format!("the chart has one: {}{amount}", offer.message));
         let may_add = || ASK_FOR_BUDGET.contains(&rule.id) && self.has_template_of_budget();
         let is_choice = self.world.rendering.awaits_values && may_add();
         let is_out_of_reach =
@@ -88,16 +89,14 @@ impl<'w> Carrier<'w> {
             } else {
                 finding.severity
             },
-            help: switch.map(|adds| format!("the chart has one: {adds}{amount}")).or(stays).or(otherwise).or_else(
-                || {
-                    let help = finding.help.clone()?;
-                    Some(if is_chart {
-                        self.in_template(help, rule.id, place, &finding.related, offer.as_ref())
-                    } else {
-                        self.with_base(help, finding.repair.as_ref(), inside, place)
-                    })
-                },
-            ),
+            help: switch.or(stays).or(otherwise).or_else(|| {
+                let help = finding.help.clone()?;
+                Some(if is_chart {
+                    self.in_template(help, rule.id, place, &finding.related, offer.as_ref())
+                } else {
+                    self.with_base(help, finding.repair.as_ref(), inside, place)
+                })
+            }),
             ..(**finding).clone()
         };
         let object = inside.map(locate::name);

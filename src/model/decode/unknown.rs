@@ -118,13 +118,8 @@ impl Reader {
         let once = if is_taken { "; where the same file has that already, make one of the two" } else { "" };
         let is_woken = advice.name().is_some_and(|name| spelling::does_work(name, entry.value));
         let care = if is_woken { "; the hook has never run: make sure first that each pod is to do that" } else { "" };
-        self.report(
-            kind,
-            entry.key_span,
-            message,
-            format!("{advice}{only}{shape}{quotes}{capital}{once}{care}"),
-            repair,
-        );
+        let help = format!("{advice}{only}{shape}{quotes}{capital}{once}{care}");
+        self.report(kind, entry.key_span, message, help, repair);
     }
 
     /// Says once what an object has beside its fields that resembles none: mostly settings of a program or a chart.

@@ -85,13 +85,16 @@ impl Run<'_> {
         let (place, words) = self.locate(said);
         let span = place.filter(|_| !OF_SCAFFOLDS.iter().any(|mark| text.contains(mark)))?;
         // Of "bad number syntax" Helm only passes on the letters that were taken for a number.
-        let (words, help) = match words.strip_prefix("\"-").filter(|rest| *rest != "\"" && text.contains("{{-")) {
-            _ if words == "\"-\"" && (text.contains("{{ - ") || text.contains(" - }}")) => {
-                ("a minus stands alone", Some("write it right at its brackets: `{{- ` or ` -}}`".to_owned()))
+        let (words, help) = match words.strip_prefix("\"-").map(|rest| rest == "\"") {
+            Some(true) if text.contains("{{ - ") || text.contains(" - }}") => {
+                ("a minus stands alone", Some("write it right at its brackets: `{{- ` or ` -}}`"))
             }
-            Some(_) => ("a minus right before a word begins a number", Some("write a space behind `{{-`".to_owned())),
-            None => (words.as_str(), help_for(&words).map(str::to_owned)),
+            Some(false) if text.contains("{{-") => {
+                ("a minus right before a word begins a number", Some("write a space behind `{{-`"))
+            }
+            _ => (words.as_str(), help_for(&words)),
         };
+        let help = help.map(str::to_owned);
         let message = format!("Helm refuses this template: {words}");
         Some(Problem { kind: ProblemKind::Syntax, span, message, help, related: None, repair: None })
     }
