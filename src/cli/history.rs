@@ -195,6 +195,23 @@ impl<'t> Past<'t> {
         Some(log.wait().ok()?.success() && self.is_whole)
     }
 
+    /// The same for each file that these commits changed, with the day.
+    fn read_changes(
+        &self,
+        options: &[&str],
+        paths: impl IntoIterator<Item = impl AsRef<OsStr>>,
+        mut goes_on: impl FnMut(&str, Date) -> bool,
+    ) -> Option<bool> {
+        let mut day = None;
+        self.read(&[&CHANGES, options].concat(), paths, |line| {
+            if let Some(seconds) = line.strip_prefix('\0') {
+                day = Some(Date::from_unix(seconds.parse().ok()?));
+                return Some(true);
+            }
+            Some(day.is_none_or(|day| goes_on(line, day)))
+        })
+    }
+
     /// The last day on which some paths changed, if that is the answer for the whole project.
     fn last_of_draft(&self, paths: &[String], last_commit: Date, question: &Question<'_>) -> Option<Date> {
         let mut days = BTreeSet::new();
@@ -216,14 +233,11 @@ impl<'t> Past<'t> {
         let mut open: BTreeMap<String, &str> =
             files.iter().filter_map(|(file, path)| Some((within(self.top, path)?, *file))).collect();
         let paths: Vec<String> = open.keys().take(MOST_PATHS).cloned().collect();
-        let (mut day, mut days) = (None, BTreeMap::new());
+        let mut days = BTreeMap::new();
         if !paths.is_empty() {
-            self.read(&CHANGES, &paths, |line| {
-                match line.strip_prefix('\0') {
-                    Some(seconds) => day = Some(Date::from_unix(seconds.parse().ok()?)),
-                    None => days.extend(open.remove(line).zip(day.filter(|day| *day < since))),
-                }
-                Some(!open.is_empty())
+            self.read_changes(&[], &paths, |path, day| {
+                days.extend(open.remove(path).filter(|_| day < since).map(|file| (file, day)));
+                !open.is_empty()
             })?;
         }
         Some(days)
@@ -240,23 +254,18 @@ impl<'t> Past<'t> {
         let paths = all_of(&parts)?;
         let mut open: BTreeMap<_, _> =
             parts.into_iter().map(|(file, places)| (file, (places, BTreeSet::new()))).collect();
-        let mut day = None;
-        let was_all = self.read(&CHANGES, &paths, |line| {
-            if let Some(seconds) = line.strip_prefix('\0') {
-                day = Some(Date::from_unix(seconds.parse().ok()?));
-                return Some(true);
-            }
-            let changed: Vec<&str> = with_folders(line).filter(|path| paths.contains(*path)).collect();
+        let was_all = self.read_changes(&[], &paths, |file, day| {
+            let changed: Vec<&str> = with_folders(file).filter(|path| paths.contains(*path)).collect();
             if !changed.is_empty() {
                 open.retain(|_, (places, days)| {
                     if changed.iter().any(|path| places.contains(*path)) {
-                        days.extend(day);
+                        days.insert(day);
                     }
                     // Later days are known: more of them never make a draft.
                     days.is_empty() || question.answer_for_part(days, last_commit).is_some()
                 });
             }
-            Some(!open.is_empty())
+            !open.is_empty()
         })?;
         was_all.then_some(())?;
         let answer = |days: &BTreeSet<Date>| question.answer_for_part(days, last_commit);

@@ -124,15 +124,10 @@ fn manifests_that_nobody_changed_after_their_first_days_are_a_draft() {
         let folder = tempfile::tempdir().unwrap();
         let here = folder.path();
         git(here, &["init", "--quiet"]);
-        for day in days {
-            fs::write(here.join("budget.yaml"), format!("# {day}\n{BUDGET}")).unwrap();
-            commit(here, *day);
-        }
+        work_on(here, "budget.yaml", BUDGET, days);
         fs::write(here.join("main.rs"), "fn main() {}\n").unwrap();
         commit(here, last);
-        let args = ["--select=pdb-blocks-eviction", "--output-format=concise"];
-        let said = String::from_utf8(lameduck(here, &args).output().unwrap().stdout).unwrap();
-        assert!(said.contains(&format!(": {severity}[pdb-blocks-eviction]")), "{days:?} {last}\n{said}");
+        assert_blocks(here, severity, &format!("{days:?} {last}"));
     }
 }
 
@@ -152,14 +147,8 @@ fn an_application_is_a_draft_where_others_are_in_use() {
             fs::create_dir(here.join(name)).unwrap();
         }
         fs::write(here.join("base/kustomization.yaml"), "resources: [budget.yaml]\n").unwrap();
-        for day in days {
-            fs::write(here.join("base/budget.yaml"), format!("# {day}\n{BUDGET}")).unwrap();
-            commit(here, *day);
-        }
-        for day in [95, 80, 65, 50, 35, 20, 5] {
-            fs::write(here.join("other/ingress.yaml"), format!("# {day}\n{INGRESS}")).unwrap();
-            commit(here, day);
-        }
+        work_on(here, "base/budget.yaml", BUDGET, days);
+        work_on(here, "other/ingress.yaml", INGRESS, &[95, 80, 65, 50, 35, 20, 5]);
         let said = || {
             let args = ["--select=pdb-blocks-eviction", "--output-format=concise"];
             String::from_utf8(lameduck(here, &args).output().unwrap().stdout).unwrap()
@@ -204,9 +193,7 @@ fn an_application_is_no_draft_where_it_is_the_last_work_or_argo_cd_applies_it() 
             write("chat", &format!("# {day}\n{INGRESS}"));
             commit(here, day);
         }
-        let args = ["--select=pdb-blocks-eviction", "--output-format=concise"];
-        let said = String::from_utf8(lameduck(here, &args).output().unwrap().stdout).unwrap();
-        assert!(said.contains(&format!(": {severity}[pdb-blocks-eviction]")), "{last} {told} {is_built}\n{said}");
+        assert_blocks(here, severity, &format!("{last} {told} {is_built}"));
     }
 }
 
@@ -218,10 +205,7 @@ fn a_file_that_was_refused_for_years_is_applied_by_nobody() {
         git(here, &["init", "--quiet"]);
         fs::create_dir(here.join("deploy")).unwrap();
         fs::write(here.join("deploy/ingress.yaml"), INGRESS).unwrap();
-        for day in [days, 600, 300, 100, 5] {
-            fs::write(here.join("deploy/budget.yaml"), format!("# {day}\n{BUDGET}")).unwrap();
-            commit(here, day);
-        }
+        work_on(here, "deploy/budget.yaml", BUDGET, &[days, 600, 300, 100, 5]);
         let said = lameduck(here, &["--output-format=concise"]).output().unwrap().stdout;
         let said = String::from_utf8(said).unwrap();
         for (severity, rule) in expected.iter().zip(["kind-not-served", "pdb-blocks-eviction"]) {
@@ -327,12 +311,12 @@ fn a_readme_ends_a_project_only_once_nobody_commits() {
     }
 }
 
-/// Whether the budget that blocks is an error.
-fn blocks(folder: &Path) -> bool {
-    let said = lameduck(folder, &["--select=pdb-blocks-eviction", "--output-format=concise"]).output().unwrap().stdout;
-    let said = String::from_utf8(said).unwrap();
-    assert!(said.contains("[pdb-blocks-eviction]"), "{said}");
-    said.contains(": error[")
+/// Asserts how bad the budget that blocks is said to be.
+#[track_caller]
+fn assert_blocks(folder: &Path, severity: &str, case: &str) {
+    let args = ["--select=pdb-blocks-eviction", "--output-format=concise"];
+    let said = String::from_utf8(lameduck(folder, &args).output().unwrap().stdout).unwrap();
+    assert!(said.contains(&format!(": {severity}[pdb-blocks-eviction]")), "{case}\n{said}");
 }
 
 /// Changes a file on each of some days.
@@ -346,18 +330,18 @@ fn work_on(folder: &Path, file: &str, text: &str, days: &[u64]) {
 
 #[test]
 fn what_is_moved_keeps_its_history() {
-    for (days, is_in_use) in [(&[500, 400, 300, 200][..], true), (&[300], false)] {
+    for (days, severity) in [(&[500, 400, 300, 200][..], "error"), (&[300], "info")] {
         let folder = tempfile::tempdir().unwrap();
         let here = folder.path();
         git(here, &["init", "--quiet"]);
         work_on(here, "k8s/budget.yaml", BUDGET, days);
         git(here, &["mv", "k8s", "deploy"]);
         commit(here, 100);
-        assert_eq!(blocks(here), is_in_use, "the project, {days:?}");
+        assert_blocks(here, severity, &format!("the project, {days:?}"));
         work_on(here, "other/ingress.yaml", INGRESS, &[80, 50, 20, 5]);
-        assert_eq!(blocks(here), is_in_use, "one application, {days:?}");
+        assert_blocks(here, severity, &format!("one application, {days:?}"));
         work_on(here, "k8s/ingress.yaml", INGRESS, &[4]);
-        assert!(!blocks(here), "taken out, {days:?}");
+        assert_blocks(here, "info", &format!("taken out, {days:?}"));
     }
 }
 
@@ -365,7 +349,7 @@ fn what_is_moved_keeps_its_history() {
 fn one_order_is_enough_where_flux_has_committed_it() {
     let order = "apiVersion: kustomize.toolkit.fluxcd.io/v1\nkind: Kustomization\nmetadata: {name: flux-system}\n\
                  spec: {path: ./cluster, sourceRef: {kind: GitRepository, name: flux-system}}\n";
-    for (place, is_in_use) in [("cluster/flux-system", true), ("orders", false)] {
+    for (place, severity) in [("cluster/flux-system", "error"), ("orders", "info")] {
         let folder = tempfile::tempdir().unwrap();
         let here = folder.path();
         git(here, &["init", "--quiet"]);
@@ -373,6 +357,6 @@ fn one_order_is_enough_where_flux_has_committed_it() {
         work_on(here, &format!("{place}/kustomization.yaml"), "resources: [gotk-sync.yaml]\n", &[300]);
         work_on(here, "cluster/shop/budget.yaml", BUDGET, &[200]);
         work_on(here, "cluster/other/ingress.yaml", INGRESS, &[80, 50, 20, 5]);
-        assert_eq!(blocks(here), is_in_use, "{place}");
+        assert_blocks(here, severity, place);
     }
 }

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::{CHANGES, MOST_PATHS, Parts, Past, all_of, with_folders};
+use super::{MOST_PATHS, Parts, Past, all_of, with_folders};
 use crate::config::Date;
 
 /// Has git print what was moved unchanged by the commits that it is asked about, wherever from. For that it reads no file.
@@ -26,14 +26,13 @@ impl Past<'_> {
             }
             Some(heirs.len() < MOST_PATHS)
         })?;
-        let (mut day, mut days) = (None, BTreeMap::<_, BTreeSet<_>>::new());
+        let mut days = BTreeMap::<_, BTreeSet<_>>::new();
         if !heirs.is_empty() {
-            self.read(&[&CHANGES[..], &["--diff-filter=AM"]].concat(), heirs.keys(), |line| {
-                if let Some(seconds) = line.strip_prefix('\0') {
-                    day = Some(Date::from_unix(seconds.parse().ok()?));
+            self.read_changes(&["--diff-filter=AM"], heirs.keys(), |old, day| {
+                for part in heirs.get(old).into_iter().flatten() {
+                    days.entry(*part).or_default().insert(day);
                 }
-                heirs.get(line).into_iter().flatten().for_each(|part| days.entry(*part).or_default().extend(day));
-                Some(true)
+                true
             })?;
         }
         Some(days)

@@ -85,7 +85,7 @@ impl Process<'_> {
     /// Whether its script has more to do beside or after it, which `exec` would leave undone: `serve & pull; wait`.
     pub fn has_work_behind(&self) -> bool {
         const IDLE: &[&str] = &[":", "cat", "echo", "exit", "sleep", "tail", "true", "wait"];
-        let rest = self.rest().unwrap_or_default().replace(">&", "").replace("&>", "").replace("||", ";");
+        let rest = with_jobs_marked(&self.rest().unwrap_or_default()).replace("||", ";");
         let mut programs = rest.split([';', '&', '\n']).skip(1).filter_map(|it| it.split_whitespace().next());
         programs.any(|it| !IDLE.contains(&it) && !it.contains(['=', '#']))
     }
