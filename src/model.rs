@@ -46,7 +46,7 @@ pub use live::Live;
 pub(crate) use placeholder::{has_word_in_colons, is_token};
 pub use pod::{
     Affinity, Claim, Container, ContainerPort, EnvSource, EnvVar, Lifecycle, Mount, PodSpec, PodTemplate, PortRef,
-    Request, SpreadConstraint, Storage, Term, Toleration, Volume,
+    Propagation, Request, SpreadConstraint, Storage, Term, Toleration, Volume,
 };
 pub use postgres::Postgres;
 pub use probe::{Action, Actions, Hook, Probe};

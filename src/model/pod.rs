@@ -219,6 +219,19 @@ pub struct Mount {
     pub read_only: bool,
     /// Whether each pod has a folder of its own in it, by `subPathExpr`.
     pub by_pod: bool,
+    /// `mountPropagation`
+    pub propagation: Propagation,
+}
+
+/// Which way file systems show that are mounted later in a volume.
+#[derive(Copy, Clone, Debug, PartialEq, Eq)]
+pub enum Propagation {
+    /// Not at all, the default.
+    None,
+    /// Those of others show in the container.
+    HostToContainer,
+    /// Its own show to others, too.
+    Bidirectional,
 }
 
 /// A container.

@@ -27,8 +27,8 @@ pub struct EarlySibling<'c> {
 
 impl Cluster<'_> {
     /// Containers that get SIGTERM before another one of their pod does, and that may be needed until then: known proxies,
-    /// caches and upstreams, and whatever listens on a port. Not those that clients reach themselves. All regular containers are
-    /// stopped at once, each after its own hook.
+    /// caches and upstreams, tunnels, mounters, and whatever listens on a port. Not those that clients reach themselves. All
+    /// regular containers are stopped at once, each after its own hook.
     /// Source: kubernetes `pkg/kubelet/kuberuntime/kuberuntime_container.go`, `killContainersWithSyncResult`.
     pub fn early_siblings(&self) -> impl Iterator<Item = EarlySibling<'_>> {
         let workloads =
@@ -79,7 +79,8 @@ impl Cluster<'_> {
         // Its port is for probes.
         let is_worker = || self.process_of(container).is_some_and(|it| it.entry.shell.is_none() && it.fetches());
         let is_aside = is_sidecar(container.container) || only_watches || is_worker();
-        let needed = is_helper || !is_aside && (container.ports.iter().any(is_for_work) || self.is_upstream(container));
+        let is_asked = || container.ports.iter().any(is_for_work) || self.is_upstream(container);
+        let needed = is_helper || !is_aside && (is_asked() || self.lends_to_siblings(container));
         // Such a container only has settings for the one that Istio injects, and which the mesh's rule is about.
         let is_injected = is_gateway_proxy(container.container) && container.container.image() == Some("auto");
         needed

@@ -189,9 +189,10 @@ impl Cluster<'_> {
         };
         // Those that the container may need until then have to wait with it.
         let least = Duration::from_secs(delay.unsigned_abs());
-        let siblings = self.gone_before(container, least).filter(|sibling| !self.has_hook(*sibling));
+        let (hooked, siblings): (Vec<_>, Vec<_>) =
+            self.gone_before(container, least).partition(|sibling| self.has_hook(*sibling));
         let mut names: Vec<(u32, String)> =
-            siblings.map(|other| (other.index, format!("`{}`", other.name()))).collect();
+            siblings.iter().map(|other| (other.index, format!("`{}`", other.name()))).collect();
         names.push((container.index, format!("`{}`", container.name())));
         names.sort();
         let mut names: Vec<String> = names.into_iter().map(|(_, name)| name).collect();
@@ -211,6 +212,9 @@ impl Cluster<'_> {
         }
         if self.overlaps_on_files(container.workload) && !self.is_never_two(container.workload) {
             advice.push_str(", if the next pod can use its volume meanwhile");
+        }
+        for other in hooked {
+            advice.push_str(&format!("; let the hook of `{}` begin with the same delay", other.name()));
         }
         if is_dropped {
             return format!("{advice}, with an image that has `sleep`: CAST AI's webhook may drop the kubelet's own");

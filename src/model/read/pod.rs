@@ -13,7 +13,7 @@ use crate::model::fields::{
 use crate::model::selector::Expression;
 use crate::model::{
     Affinity, Claim, ConfigVolume, Container, ContainerPort, EnvSource, EnvVar, Field, Labels, Mount, PodSpec,
-    PodTemplate, Selector, Spanned, SpreadConstraint, Storage, Term, Toleration, Volume, placeholder,
+    PodTemplate, Propagation, Selector, Spanned, SpreadConstraint, Storage, Term, Toleration, Volume, placeholder,
 };
 use crate::yaml::{Node, Value};
 
@@ -203,7 +203,12 @@ fn mounts(fields: &Fields<'_, '_>) -> Vec<Mount> {
         let volume = known(mount.text("name"));
         let by_pod = mount.get("subPathExpr").is_some();
         let sub_path = known(mount.text("subPath"));
-        Some(Mount { path: known(mount.text("mountPath"))?, volume, sub_path, read_only, by_pod })
+        let propagation = match known(mount.text("mountPropagation")).as_deref() {
+            Some("HostToContainer") => Propagation::HostToContainer,
+            Some("Bidirectional") => Propagation::Bidirectional,
+            _ => Propagation::None,
+        };
+        Some(Mount { path: known(mount.text("mountPath"))?, volume, sub_path, read_only, by_pod, propagation })
     };
     fields.each("volumeMounts", &VOLUME_MOUNT).into_iter().filter_map(mount).collect()
 }
