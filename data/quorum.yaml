@@ -37,12 +37,19 @@
 
 - name: Consul
   images: [consul, consul-enterprise]
-  flags: [-server, --server, -bootstrap-expect, --bootstrap-expect, CONSUL_BOOTSTRAP_EXPECT]
+  flags: [-server, --server, -bootstrap-expect, --bootstrap-expect]
   inline:
     variables: [CONSUL_LOCAL_CONFIG]
     says: ['"server":true', 'server=true']
   without: [-server=false, -non-voting-server, -read-replica, CONSUL_AGENT_MODE=client]
   group: [-retry-join, --retry-join]
+  source: https://developer.hashicorp.com/consul/docs/architecture/consensus
+
+# Bitnami's is a server unless it is told otherwise. HashiCorp's does not read this variable.
+- name: Consul
+  images: [bitnami/consul, bitnamilegacy/consul]
+  flags: [CONSUL_BOOTSTRAP_EXPECT]
+  without: [CONSUL_AGENT_MODE=client]
   source: https://developer.hashicorp.com/consul/docs/architecture/consensus
 
 - name: Vault

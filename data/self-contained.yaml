@@ -6,6 +6,7 @@
 - {name: activemq-classic, source: "https://activemq.apache.org/how-do-i-configure-distributed-queues-or-topics"}
 - {name: alertmanager, source: "https://prometheus.io/docs/alerting/latest/alertmanager/#high-availability"}
 - {name: all-in-one, source: "https://www.jaegertracing.io/docs/1.62/deployment/#all-in-one"}
+- {name: atlantis, source: "https://github.com/runatlantis/atlantis/issues/1571"}
 - {name: authelia, source: "https://www.authelia.com/overview/authorization/statelessness"}
 - {name: azurite, source: "https://github.com/Azure/Azurite"}
 - {name: cassandra, source: "https://github.com/docker-library/docs/blob/005e14928067297469820349a57c116266e174d5/cassandra/content.md"}

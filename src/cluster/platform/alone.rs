@@ -1,7 +1,11 @@
 //! What a pod says about being meant to be the only one: whether it elects a leader, and signs that a second one would
 //! repeat its work, or want what it has.
 
-use super::data::{SELF_CONTAINED, holds};
+use std::sync::LazyLock;
+
+use serde::Deserialize;
+
+use super::data::{SELF_CONTAINED, holds, rows};
 use super::image::{Image, is_sidecar};
 use crate::cluster::{Cluster, ContainerRef, WorkloadRef};
 use crate::model::{Container, EnvVar, PodTemplate, PortRef, ServicePort, Spanned, Storage, Volume};
@@ -36,16 +40,19 @@ const SERVERS_OF_DATA: &[&str] =
 /// What programs are called that start work when it is due.
 const CLOCKS: &[&str] = &["scheduler", "cron", "crond", "singleton"];
 
-/// Programs of which one may run: a word of the command or the image's name, one of the words behind it, and why.
-/// Source: <https://docs.celeryq.dev/en/stable/userguide/periodic-tasks.html>, <https://thanos.io/tip/components/compact.md/>,
-/// flink `docs/content/docs/deployment/ha/overview.md`
-const SOLE: &[(&str, &[&str], &str)] = &[
-    ("celery", &["beat", "--beat", "-B"], "each Celery beat sends all periodic tasks"),
-    ("artisan", &["schedule:work", "schedule:run"], "each of Laravel's schedulers starts what is due"),
-    ("thanos", &["compact"], "a bucket may have one compactor"),
-    ("flink", &["jobmanager", "standalone-job"], "without high availability each JobManager leads a cluster"),
-    ("litestream", &["replicate"], "SQLite's file is for one pod"),
-];
+/// A row of `data/sole.yaml`.
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+struct Sole {
+    name: String,
+    #[serde(default)]
+    words: Vec<String>,
+    why: String,
+    #[expect(dead_code, reason = "for readers of the list")]
+    source: String,
+}
+
+static SOLE: LazyLock<Vec<Sole>> = LazyLock::new(|| rows(include_str!("../../../data/sole.yaml")));
 
 /// Words in commands and in the names of containers that change the schema of a database.
 const MIGRATIONS: &[&str] = &["alembic", "flyway", "liquibase", "migrate", "migration", "migrations"];
@@ -305,8 +312,9 @@ fn sign_in(container: ContainerRef<'_>) -> Option<(Span, &'static str)> {
     let own = container.container;
     let image = own.image().map(|image| Image::parse(image).name);
     let words = || image.into_iter().chain(own.words().flatten().flat_map(str::split_whitespace));
-    let sole = SOLE.iter().find(|(program, behind, _)| {
-        words().skip_while(|word| !word.ends_with(program)).any(|word| behind.contains(&word))
+    let sole = SOLE.iter().find(|row| {
+        let mut behind = words().skip_while(|word| !word.ends_with(&row.name));
+        behind.any(|word| row.words.is_empty() || row.words.iter().any(|own| own == word))
     });
     let counts_one = |variable: &&EnvVar| {
         let name = variable.name.to_ascii_lowercase();
@@ -315,7 +323,7 @@ fn sign_in(container: ContainerRef<'_>) -> Option<(Span, &'static str)> {
     };
     let told = || Some((own.env.iter().find(counts_one)?.place, "it is told that it is the only one"));
     let set = || own.env.iter().find_map(|it| Some((it.place, sign_in_variable(&it.name, it.value.as_ref()?)?)));
-    sole.map(|(.., why)| (container.title(), *why)).or_else(told).or_else(set)
+    sole.map(|row| (container.title(), row.why.as_str())).or_else(told).or_else(set)
 }
 
 /// Whether a value, or a flag with its value, leads to a database that runs in the program itself.
@@ -407,4 +415,15 @@ pub(super) fn is_device(volume: &Volume) -> bool {
     let Storage::HostPath(path) = &volume.storage else { return false };
     let name = path.strip_prefix("/dev/").and_then(|below| below.split('/').next());
     name.is_some_and(|name| !name.is_empty() && !OPEN_TO_ALL.contains(&name))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::SOLE;
+
+    #[test]
+    fn every_row_is_read() {
+        let text = include_str!("../../../data/sole.yaml");
+        assert_eq!(SOLE.len(), text.lines().filter(|line| line.starts_with("- ")).count());
+    }
 }
