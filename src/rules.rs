@@ -959,6 +959,7 @@ pub static RULES: &[Rule] = &[
         replaces: &[
             "missing-prestop-delay",
             "prestop-delay-too-short",
+            "prestop-http-get-no-delay",
             "direct-pod-lb-drain-too-short",
             "local-traffic-policy-drain-too-short",
             "sibling-stops-before-drain",

@@ -92,7 +92,10 @@ impl<'s> State<'s> {
     /// Adds objects, but none that is there already.
     pub(super) fn add(&mut self, new: impl IntoIterator<Item = Object<'s>>) {
         let again = self.admit(new, false);
-        self.problems.extend(again.iter().map(|(object, first)| twice(object, first)));
+        match copied(&again) {
+            Some(problem) => self.problems.push(problem),
+            None => self.problems.extend(again.iter().map(|(object, first)| twice(object, first))),
+        }
     }
 
     /// Adds what the kustomization of a folder comes to. What is there already is told once, where the folder is named: by
@@ -246,16 +249,35 @@ fn twice(object: &Object<'_>, first: &First<'_>) -> Problem {
     help(problem, step)
 }
 
-/// What to say of the objects that a base brings though they are there already.
-fn brought_again(entry: &Node<'_>, base: &State<'_>, again: &[(Object<'_>, First<'_>)]) -> Option<Problem> {
-    let ((object, first), others) = again.split_first()?;
+/// What to say of several objects that are copies of those in one file.
+fn copied(again: &[(Object<'_>, First<'_>)]) -> Option<Problem> {
+    let [(object, first), _, ..] = again else { return None };
+    let original = first.object.place();
+    let is_copy = |(it, first): &(Object<'_>, First<'_>)| {
+        first.object.place().source == original.source && it.is_same(&first.object)
+    };
+    again.iter().all(is_copy).then(|| {
+        let problem =
+            refused(object.place(), format!("{} in this kustomization twice", and_others(object, again.len() - 1)));
+        let problem = Problem { related: Some((original, "they are here already".to_owned())), ..problem };
+        help(problem, "remove the copies, or name their file only once under `resources`")
+    })
+}
+
+/// An object and a number of others, as the subject of a sentence, with its verb.
+fn and_others(object: &Object<'_>, others: usize) -> String {
     let title = object.title();
-    let what = match others.len() {
+    match others {
         0 => format!("{title} is"),
         1 => format!("{title} and another object are"),
         count => format!("{title} and {count} other objects are"),
-    };
-    let problem = refused(entry.place, format!("{what} in this kustomization twice"));
+    }
+}
+
+/// What to say of the objects that a base brings though they are there already.
+fn brought_again(entry: &Node<'_>, base: &State<'_>, again: &[(Object<'_>, First<'_>)]) -> Option<Problem> {
+    let ((object, first), others) = again.split_first()?;
+    let problem = refused(entry.place, format!("{} in this kustomization twice", and_others(object, others.len())));
     let problem = Problem { related: Some((first.object.place(), "it is here already".to_owned())), ..problem };
     let step = if base.inputs.contains(&first.object.place().source) {
         "keep only one of the entries that bring it"

@@ -146,6 +146,9 @@ pub(super) fn heed((first, of_first): (&mut Finding, &Built), (later, of_later):
     let usual = ways.next().unwrap_or("");
     let is_said = is_one_step(usual, other)
         || ways.any(|way| is_one_step(way.split_once(": ").map_or(way, |(_, step)| step), &beyond(usual, other)));
+    // What the usual way does on top of the other one is not wrong there.
+    let is_more = |rest: &str| rest.starts_with("; ") || rest.starts_with(" and `terminationGracePeriodSeconds");
+    let is_said = is_said || is_open == is_later_open && behind(other, usual).is_some_and(is_more);
     let is_full = help.matches(BUT).count() >= NAMED || help.contains('\n') || other.contains('\n');
     if is_said || is_full || is_open == is_later_open && !counts {
         return;
@@ -156,10 +159,22 @@ pub(super) fn heed((first, of_first): (&mut Finding, &Built), (later, of_later):
     *help = format!("{way}{BUT}{}: {stricter}", name(there).as_deref().unwrap_or("."));
 }
 
-/// The condition alone, of a piece of help that only adds one to the usual way.
+/// The condition or the note alone, of a piece of help that only adds one to the usual way.
 fn beyond(usual: &str, help: &str) -> String {
-    let condition = help.strip_prefix(usual).and_then(|rest| rest.strip_prefix(", if "));
-    condition.map_or_else(|| help.to_owned(), |condition| format!("only if {condition}"))
+    let rest = behind(usual, help).unwrap_or("");
+    let condition = rest.strip_prefix(", if ").map(|condition| format!("only if {condition}"));
+    condition.or_else(|| Some(format!("likewise, and {}", rest.strip_prefix("; ")?))).unwrap_or_else(|| help.to_owned())
+}
+
+/// What a text goes on with, if it begins like another one but for names.
+fn behind<'t>(start: &str, text: &'t str) -> Option<&'t str> {
+    let (ours, theirs) = (words(start), words(text));
+    let (last, others) = ours.split_last()?;
+    let at = theirs.get(others.len())?.start;
+    let rest = text.get(at..).filter(|_| is_one_step(read(start, &(0..last.start)), read(text, &(0..at))))?;
+    let last = read(start, last);
+    let other_name = || Some(rest.get(1..)?.split_once('`')?.1).filter(|_| is_name(last) && is_name(rest));
+    rest.strip_prefix(last).or_else(other_name)
 }
 
 /// Whether two pieces of help differ in names at most.
@@ -198,6 +213,14 @@ mod tests {
     fn the_age_of_a_file_is_no_number_of_a_finding() {
         let plain = "a drain of the node of its 1 pod waits for it, and so it never ends";
         assert!(!differs_in_numbers(&format!("{plain}{UNCHANGED} 2024-05"), plain));
+    }
+
+    #[test]
+    fn help_for_another_build_does_not_repeat_the_usual_one() {
+        let usual = "add a hook to `prd-web` of `prd-shop`";
+        assert_eq!(beyond(usual, "add a hook to `web` of `shop`, if there is room"), "only if there is room");
+        assert_eq!(beyond(usual, &format!("{usual}; mind its strategy")), "likewise, and mind its strategy");
+        assert_eq!(beyond("set `replicas: 2`", "set `replicas: 3`; wait"), "set `replicas: 3`; wait");
     }
 
     #[test]
