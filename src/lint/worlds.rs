@@ -54,6 +54,8 @@ pub struct Worlds {
     fates: HashMap<SourceId, Fate>,
     /// Where forgotten files would be named.
     forgotten: BTreeMap<SourceId, Label>,
+    /// Bases that name the files in some of their folders, one by one.
+    picking: BTreeSet<String>,
     /// Files that forgotten ones would be applied with.
     beside: HashSet<SourceId>,
     /// What belongs together in folders that this run does not build.

@@ -373,6 +373,21 @@ fn what_argo_cd_does_not_see_is_an_info() {
 }
 
 #[test]
+fn a_folder_that_its_base_passes_over_is_an_info_unless_somebody_applies_it() {
+    let parts = ["a", "b", "c"].map(|name| (format!("k8s/base/{name}/service.yaml"), SERVICE.replace("tide", name)));
+    let severity = |base: &str, script: &str| {
+        let mut files =
+            vec![("k8s/base/kustomization.yaml", base), ("k8s/base/tide/budget.yaml", BLOCKING), ("up.sh", script)];
+        files.extend(parts.iter().map(|(path, text)| (path.as_str(), text.as_str())));
+        first_finding("pdb-blocks-eviction", &files)["severity"].clone()
+    };
+    let three = "resources: [a/service.yaml, b/service.yaml, c/service.yaml]\n";
+    assert_eq!(severity(three, "kubectl apply -k k8s/base\n"), "info");
+    assert_eq!(severity(three, "kubectl apply -f k8s/base/tide/\n"), "error");
+    assert_eq!(severity("resources: [a/service.yaml]\n", ""), "error");
+}
+
+#[test]
 fn what_helm_printed_into_its_chart_is_an_info() {
     let printed = format!("---\n# Source: tide/templates/budget.yaml\n{BLOCKING}");
     for (file, severity) in [("tide/output.yaml", "info"), ("rendered/tide.yaml", "error")] {

@@ -91,7 +91,10 @@ impl Purpose {
                 || folder.rsplit_once('.').is_some_and(|(_, last)| last == "tests");
         if OF_TESTS.contains(&folder.as_str()) || has_tests || is_end_to_end() || is_test_data() {
             Self::Test
-        } else if folder.split(['.', '-', '_']).any(|part| ASIDE.contains(&part)) || folder.ends_with("-old") {
+        } else if folder.split(['.', '-', '_']).any(|part| ASIDE.contains(&part))
+            || is_old(&folder)
+            || is_of_dry_run(&folder)
+        {
             Self::Aside
         } else {
             trial_or_lesson(&folder)
@@ -144,6 +147,18 @@ fn telling(folders: &str) -> impl Iterator<Item = &str> {
             matches!(folder, "test" | "testing") && is_listed_trial(above, folder) && !is_for_users(folders);
         (!(is_deployed || is_application(folder) && is_of_production(depth, above))).then_some(folder)
     })
+}
+
+/// Whether a folder is called after manifests that others have replaced. `old-site` may well run.
+fn is_old(folder: &str) -> bool {
+    let is_for_any = |rest: &str| OF_VARIANTS.contains(&rest) || ["yaml", "yamls", "configs", "files"].contains(&rest);
+    folder.ends_with("-old")
+        || folder.split_once(['-', '_']).is_some_and(|(first, rest)| first == "old" && is_for_any(rest))
+}
+
+/// Whether a folder is called after what `--dry-run` has printed.
+fn is_of_dry_run(folder: &str) -> bool {
+    ["dryrun", "dry-run", "dry_run"].iter().any(|end| folder.ends_with(end))
 }
 
 /// Whether a folder in a list of environments is one without users, by any part of its name: `clusters/eks-stage-01`.
@@ -336,6 +351,9 @@ mod tests {
             ("media/radio.disabled/web.yaml", Purpose::Aside),
             ("_archived/dev/web.yaml", Purpose::Aside),
             ("shop-old/web.yaml", Purpose::Aside),
+            ("k3s/old-manifests/web.yaml", Purpose::Aside),
+            ("apps/old-site/web.yaml", Purpose::Use),
+            ("artifacts/k3s-dryrun/web.yaml", Purpose::Aside),
             ("media/radio.disabled", Purpose::Aside),
             ("deploy/archive.yaml", Purpose::Use),
             ("k8s.backup.20251024_194942/base/web.yaml", Purpose::Aside),

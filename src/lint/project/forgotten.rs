@@ -1,4 +1,5 @@
-//! Files that Flux or Argo CD never sees: the kustomization that it builds leaves them out, or its orders do.
+//! Files that Flux or Argo CD never sees: the kustomization that it builds leaves them out, or its orders do. And those in
+//! a folder that a base passes over.
 
 use std::cell::LazyCell;
 use std::collections::{BTreeMap, BTreeSet};
@@ -46,6 +47,7 @@ pub(super) fn settle(
                             && !is_by_hand(folder)
                 };
                 let who = worlds.is_kept_from(id).or_else(|| is_unordered().then_some("Argo CD"));
+                let who = who.or_else(|| (worlds.is_not_picked(file) && !is_by_hand(folder)).then_some("its base"));
                 who.filter(|_| !is_by_hand(location))
             })
         };

@@ -1,6 +1,6 @@
 //! What somebody wants as it is, and says so in a comment: budgets that block, pods that stop before new ones start, the
-//! number of replicas, requests for pods that are not Ready, probes without a second try, no grace period, and ports that
-//! lead nowhere.
+//! number of replicas, requests for pods that are not Ready, probes without a second try, no grace period, ports that
+//! lead nowhere, and the one node that pods run on.
 
 mod budgets;
 
@@ -47,6 +47,11 @@ pub(super) fn settle<'f>(diagnostics: &mut [Diagnostic], file: impl Fn(SourceId)
             }
             "hair-trigger-probe" => {
                 let says_so = |text: &str| has_any(text, AT_ONCE) && !has_any(text, &["avoid", "n't", "never", "not "]);
+                keys.chain([&place]).find_map(|at| reason_at(file(at.source)?, *at, &says_so))
+            }
+            // `nodeName` has a better form, whatever it is for.
+            "pinned-to-node" if diagnostic.severity < Severity::Error => {
+                let says_so = |text: &str| has_any(text, &[" pin", "#pin"]) && has_any(text, PURPOSE);
                 keys.chain([&place]).find_map(|at| reason_at(file(at.source)?, *at, &says_so))
             }
             "publish-not-ready-addresses" => {
@@ -97,6 +102,9 @@ pub(super) fn settle<'f>(diagnostics: &mut [Diagnostic], file: impl Fn(SourceId)
 fn has_any(text: &str, some: &[&str]) -> bool {
     some.iter().any(|words| text.contains(words))
 }
+
+/// Words by which a comment says what something is for, and not only what it does.
+const PURPOSE: &[&str] = &[" so ", "because", "deliberate", "intentional", "on purpose"];
 
 /// Rules whose fixes undo what somebody has set: whatever a comment says there, it may be the reason.
 const SWITCHES: &[&str] = &[
@@ -228,7 +236,7 @@ fn reason_at(file: &File, place: Span, says: &dyn Fn(&str) -> bool) -> Option<Sp
     let leads_here = |comment: &Span| {
         let is_on_the_way = |line: &str| {
             let mut words = line.split([' ', '{', ',']).filter(|word| !word.is_empty());
-            line.trim_start().starts_with('#') || words.all(is_of_strategy)
+            line.trim_start().starts_with('#') || words.all(is_above_field)
         };
         // Behind another field it is about that one.
         let line = between(0, comment.start).and_then(|before| before.rsplit('\n').next()).unwrap_or_default();
@@ -264,10 +272,19 @@ fn comments_of_template(document: &Document<'_>) -> Vec<Span> {
     lines.filter_map(comment).collect()
 }
 
-/// Whether a word may stand between a strategy and one of its fields.
-fn is_of_strategy(word: &str) -> bool {
-    ["strategy:", "updateStrategy:", "type:", "RollingUpdate", "rollingUpdate:", "maxSurge:", "maxUnavailable:"]
-        .contains(&word)
+/// Whether a word may stand between a comment and the field of a strategy or a node selector that it is about.
+fn is_above_field(word: &str) -> bool {
+    [
+        "nodeSelector:",
+        "strategy:",
+        "updateStrategy:",
+        "type:",
+        "RollingUpdate",
+        "rollingUpdate:",
+        "maxSurge:",
+        "maxUnavailable:",
+    ]
+    .contains(&word)
         || word.trim_end_matches('%').parse::<u32>().is_ok()
 }
 

@@ -2,7 +2,7 @@
 //! were forgotten.
 
 use std::cell::LazyCell;
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::OnceLock;
 
 use foldhash::{HashMap, HashSet};
@@ -16,7 +16,7 @@ use super::{Fate, Worlds, causes, is_below, is_written_twice, orders};
 use crate::cluster::is_kustomization;
 use crate::compose::Rendering;
 use crate::compose::kustomize::{FINDS_NO, NamedAs, OUTSIDE};
-use crate::compose::roots;
+use crate::compose::roots::{self, Roots};
 use crate::finding::Label;
 use crate::join::{Join, both};
 use crate::lint::File;
@@ -99,6 +99,7 @@ impl Worlds {
         let spare = self.spare_components(kustomizations, &refused);
         self.left_over.extend(spare);
         let managed = self.managed(kustomizations);
+        self.picking = picking_bases(&managed);
         // Those that leave out something which belongs to what they apply.
         let mut recipes: BTreeSet<SourceId> = BTreeSet::new();
         let parts = if refused.is_empty() { HashSet::default() } else { roots::only_parts(&self.recipes) };
@@ -324,6 +325,19 @@ impl Worlds {
         users.find_map(|world| self.applier_of(world))
     }
 
+    /// Whether a file is in a folder of a base that takes in the folders beside it, and which nobody else is told to apply.
+    pub(in crate::lint) fn is_not_picked(&self, file: &File) -> bool {
+        let folder = folder_of(file.source.location());
+        let is_ordered = |(delivered, _): &(Vec<String>, Roots)| {
+            delivered.iter().any(|it| it == folder || is_below(folder, it) && self.is_read_as_files(it))
+        };
+        self.picking.contains(folder_of(folder))
+            && self.fate(file.id).is_none()
+            && !self.recipes.contains_key(folder)
+            && !self.all.iter().any(|world| world.rendering.inputs.contains(&file.id))
+            && !self.roots.as_ref().is_some_and(is_ordered)
+    }
+
     fn applier_of(&self, world: &World) -> Option<&'static str> {
         let folder = world.folder.as_ref()?;
         if self.is_by_flux(world) {
@@ -338,6 +352,19 @@ impl Worlds {
         let mut roles = names.filter(|(path, _)| path == file.source.location()).map(|(_, role)| *role).peekable();
         roles.peek().is_some() && roles.all(|role| role == NamedAs::Patch)
     }
+}
+
+/// The bases that name single files in three folders or more right below them.
+fn picking_bases(managed: &HashMap<String, &File>) -> BTreeSet<String> {
+    const SEVERAL: usize = 3;
+    let mut parts: BTreeMap<&str, usize> = BTreeMap::new();
+    for (folder, recipe) in managed {
+        let base = folder_of(recipe.source.location());
+        if is_base(base) && folder_of(folder) == base {
+            *parts.entry(base).or_default() += 1;
+        }
+    }
+    parts.into_iter().filter(|(_, parts)| *parts >= SEVERAL).map(|(base, _)| base.to_owned()).collect()
 }
 
 /// What nobody looks after, and what somebody does.
