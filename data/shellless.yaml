@@ -14,6 +14,7 @@
 - {image: "*chainguard/python", but: ["-dev", "-full"], source: "https://edu.chainguard.dev/chainguard/containers/migration/migration-tips/"}
 - {image: "*chainguard/ruby", but: ["-dev", "-full"], source: "https://edu.chainguard.dev/chainguard/containers/migration/migration-tips/"}
 - {image: "*chainguard/static", but: ["-dev", "-full"], source: "https://edu.chainguard.dev/chainguard/containers/migration/migration-tips/"}
+- {image: "*/wolfi/static", but: ["-dev", "-full"], source: "https://edu.chainguard.dev/chainguard/containers/migration/migration-tips/"}
 - {image: "mcr.microsoft.com/dotnet/*", tags: [chiseled, distroless], source: "https://github.com/dotnet/dotnet-docker/blob/main/documentation/distroless.md"}
 - {image: "envoyproxy/envoy", tags: [distroless], source: "https://github.com/envoyproxy/envoy/blob/main/distribution/docker/Dockerfile-envoy"}
 # Ubuntu without programs that ask for a page; bash can do so by itself.

@@ -133,7 +133,15 @@ pub fn dockerfile(text: &str) -> Option<Dockerfile> {
     let takes_files = stages.iter().any(|stage| stage.image.takes_files);
     let last = stages.pop()?;
     let is_for_users = !OTHER_ENDS.contains(&last.name.to_ascii_lowercase().as_str());
-    (calls < 2 && is_for_users).then_some(Dockerfile { takes_files, ..last.image })
+    let is_clear = ![&last.image.entrypoint, &last.image.command].into_iter().flatten().any(is_broken_list);
+    (calls < 2 && is_for_users && is_clear).then_some(Dockerfile { takes_files, ..last.image })
+}
+
+/// Whether a script was meant to be a list of words, and has the wrong quotes or a comment behind it. It starts no program
+/// of that name.
+fn is_broken_list(call: &Call) -> bool {
+    let list = call.words.last().filter(|_| call.is_shell_form).and_then(|script| script.strip_prefix('['));
+    list.is_some_and(|list| list.starts_with(['"', '\'']))
 }
 
 /// What a Dockerfile takes from the project, as it is written there.
@@ -225,6 +233,13 @@ mod tests {
         assert_eq!(image.base, "node:22");
         let command = image.command.unwrap();
         assert_eq!((command.words.join("|"), command.line), ("/bin/bash|-c|node server.js".to_owned(), 3));
+    }
+
+    #[test]
+    fn a_broken_list_tells_nothing() {
+        assert_eq!(words("FROM python\nCMD [\"python\", \"app.py\"]# serves\n"), None);
+        assert_eq!(words("FROM python\nCMD ['python', 'app.py']\n"), None);
+        assert!(words("FROM python\nCMD [ -f app.py ] && python app.py\n").is_some());
     }
 
     #[test]

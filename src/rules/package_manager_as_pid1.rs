@@ -4,6 +4,9 @@ use crate::finding::{Finding, Severity};
 /// What has a package manager run a script in another folder.
 const ELSEWHERE: &[&str] = &["--cwd", "--dir", "--filter", "--prefix", "--workspace", "-C", "-F", "workspace"];
 
+/// What has it run a program, and no script of `package.json`.
+const RUNNERS: &[&str] = &["dlx", "exec"];
+
 pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
     for process in cluster.processes().filter(|it| !it.container.workload.is_drained_by_proxy()) {
         let Some(manager) = cluster.package_manager(&process) else { continue };
@@ -21,6 +24,17 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         let how = match manager {
             "npx" | "pnpx" => {
                 format!("as `node_modules/.bin/NAME` in place of `{manager} NAME`, once the image has it there{exec}")
+            }
+            _ if runs_node(&process.entry.command) => {
+                let unless = if manager == "yarn" { ", unless Plug'n'Play finds its packages" } else { "" };
+                format!("by `node` without `{manager}`{exec}{unless}")
+            }
+            _ if let [_, runner, ..] = process.entry.command.as_slice()
+                && RUNNERS.contains(&runner.as_str()) =>
+            {
+                format!(
+                    "as `node_modules/.bin/NAME` in place of `{manager} {runner} NAME`, once the image has it there{exec}"
+                )
             }
             _ => format!(
                 "by the command behind the script's name in `package.json`, such as {example}; programs of packages are in `node_modules/.bin/`, and a `pre` script no longer runs"
@@ -53,4 +67,13 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         .about(container.subject());
         out.push(if may_pass || container.only_has_metrics() { finding.severity(Severity::Info) } else { finding });
     }
+}
+
+/// Whether a package manager starts `node` itself.
+fn runs_node(command: &[String]) -> bool {
+    command
+        .iter()
+        .skip(1)
+        .find(|word| *word != "--" && !RUNNERS.contains(&word.as_str()))
+        .is_some_and(|it| it == "node")
 }

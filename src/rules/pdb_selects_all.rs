@@ -10,13 +10,15 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         };
         let titles: Vec<String> = cluster.workloads_of_budget(budget).map(|workload| workload.title()).collect();
         let whose = if titles.len() > 1 { format!(": {} share one budget", list(&titles)) } else { String::new() };
+        // Their pods end by themselves, and a budget cannot count them.
+        let has_only_jobs = cluster.workloads_of_budget(budget).all(|workload| !workload.is_long_running());
         let mut finding = Finding::at(
             Selector::place(selector),
             format!("{} covers every pod of its namespace{whose}", budget.title()),
         )
         .label("an empty selector selects everything")
         .help(match titles.as_slice() {
-            [] => "select the labels of the pods that it is for".to_owned(),
+            _ if has_only_jobs => "select the labels of the pods that it is for".to_owned(),
             [one] => format!("select the labels of the pods of {one}"),
             _ => "replace it by a budget per workload, each with `maxUnavailable: 1` and the labels of its pods as `selector`".to_owned(),
         })

@@ -123,8 +123,15 @@ impl Lost<'_> {
         });
         let has_its_number = |it: &&&ContainerPort| it.port.known().is_some_and(|it| Some(it) == port.port.known());
         let value = port.target.value_place().filter(|_| !is_unfit && !is_for_login(name) && portless.is_none());
-        self.leads_nowhere(&format!("no container of {} has a {protocol} port named `{name}`", workload.title()))
-            .label(format!("no port `{name}`"))
+        let finding = self
+            .leads_nowhere(&format!("no container of {} has a {protocol} port named `{name}`", workload.title()))
+            .label(format!("no port `{name}`"));
+        if let ([only], [_]) = (candidates, service.ports.as_slice())
+            && let Some(number) = cluster.listens_instead(workload, only).filter(|_| value.is_some())
+        {
+            return finding.help(format!("write `targetPort: {number}`, where `PORT` and a probe say that it listens"));
+        }
+        finding
             .help(match candidates.iter().filter(has_its_number).find_map(|it| it.name.known()) {
                 Some(own) if is_unfit && service.ports.len() == 1 && cluster.is_inside(service) => format!(
                     "write `targetPort: {own}`, if that port of the same number is meant; else give the container a port `{name}`"

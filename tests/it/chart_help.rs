@@ -251,6 +251,7 @@ fn usual_slips_in_a_template_are_explained() {
         ("{{ if true }}", "close each `if`"),
         ("{{ - if true }}", "right at its brackets"),
         ("{{ .Values.a-b }}", "by `index .Values"),
+        ("# Wrap it in `{{- if ... }}`.", "in a comment of YAML, too"),
     ] {
         write("templates/web.yaml", &format!("{action}\n{WEB}"));
         advises(&chart, "syntax-error", help);

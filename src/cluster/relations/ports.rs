@@ -247,6 +247,16 @@ impl Cluster<'_> {
         ports.filter(|port| port.name.known().is_some() && speaks(&port.protocol, protocol)).collect()
     }
 
+    /// Where a container listens in place of a port that it declares: `PORT` names another one, and only that is probed.
+    pub fn listens_instead(&self, workload: WorkloadRef<'_>, port: &ContainerPort) -> Option<i64> {
+        let container = self.containers(workload).find(|it| it.ports.iter().any(|own| own.span == port.span))?;
+        let told = container.env.iter().rfind(|variable| variable.name == "PORT")?.value.as_ref()?.parse().ok()?;
+        let own = [PortRef::Number(*port.port.known()?), PortRef::Name(port.name.known()?.clone())];
+        let is_declared = container.ports.iter().any(|it| it.port.known() == Some(&told));
+        (!is_declared && probes(container, &PortRef::Number(told)) && !own.iter().any(|it| probes(container, it)))
+            .then_some(told)
+    }
+
     /// Whether a port of the pods is for something else than what a Service asks for by a name: by what the two are called, or
     /// because another port leads there already: of the Service, or of one that does not open it to the outside.
     pub fn is_for_something_else(&self, service: Of<'_, Service>, name: &str, port: &ContainerPort) -> bool {

@@ -48,7 +48,16 @@ impl Cluster<'_> {
         let is_taken = |number| {
             self.containers(container.workload).any(|it| it.ports.iter().any(|port| port.port.known() == Some(&number)))
         };
-        let target = targets.min_by_key(|((declared, number), _)| (declared.is_none(), is_taken(*number)));
+        // A debugger answers long before the server does, and may be switched off.
+        let is_aside = |declared: Option<&ContainerPort>, number, from: Option<&ServicePort>| {
+            let names = [declared.and_then(|it| it.name.known()), from.and_then(|it| it.name.known())];
+            self.containers(container.workload).nth(1).is_none()
+                && names.into_iter().flatten().any(|name| is_beside_the_work(name))
+                && !probes(container, &PortRef::Number(number))
+        };
+        let target = targets.min_by_key(|&((declared, number), from)| {
+            (is_aside(declared, number, from), declared.is_none(), is_taken(number))
+        });
         let work_port = || work_port(container.container).map(|(port, number)| ((Some(port), number), None));
         let Some(((port, number), from)) = target.or_else(work_port) else {
             return "add a `readinessProbe` that succeeds once it can answer".to_owned();
@@ -223,6 +232,11 @@ fn request(container: ContainerRef<'_>, probe: &Probe) -> Option<(i64, String)> 
 fn work_port(container: &Container) -> Option<(&ContainerPort, i64)> {
     let mut ports = container.ports.iter().filter(|port| speaks(&port.protocol, "TCP") && is_for_work(port));
     ports.find_map(|port| Some((port, *port.port.known()?)))
+}
+
+/// Whether a port is called as one that tells nothing about the other ports of its program.
+fn is_beside_the_work(name: &str) -> bool {
+    name.split('-').any(|part| ["debug", "jdwp", "jmx", "pprof", "ssh"].contains(&part))
 }
 
 /// Whether uWSGI is told a socket for its own protocol, and none for HTTP.

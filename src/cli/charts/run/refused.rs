@@ -92,6 +92,10 @@ impl Run<'_> {
             Some(false) if text.contains("{{-") => {
                 ("a minus right before a word begins a number", Some("write a space behind `{{-`"))
             }
+            _ if text.get(span.start as usize..).is_some_and(is_comment_with_action) => (
+                words.as_str(),
+                Some("Helm runs what is in a comment of YAML, too: write it there without `{{` and `}}`"),
+            ),
             _ => (words.as_str(), help_for(&words)),
         };
         let help = help.map(str::to_owned);
@@ -136,6 +140,11 @@ impl Run<'_> {
         });
         (place, words.to_owned())
     }
+}
+
+/// Whether the first line of a text is a comment with something for Helm in it.
+fn is_comment_with_action(text: &str) -> bool {
+    text.lines().next().is_some_and(|line| line.trim_start().starts_with('#') && line.contains("{{"))
 }
 
 /// Whether a line only has a word that a program puts others in place of: `<ANNOTATIONS>`, `__MORE_KEYS__`.
