@@ -1,4 +1,4 @@
-# Programs of which one may run, though they keep no data in their pod.
+# Programs of which only one may run.
 # name: how the image's name or a word of the command ends. words: one of them has to stand behind it, too.
 # why: as findings put it.
 - {name: artisan, words: ["schedule:work", "schedule:run"], why: "each of Laravel's schedulers starts what is due", source: "https://laravel.com/docs/scheduling"}
