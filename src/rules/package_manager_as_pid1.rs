@@ -5,7 +5,7 @@ use crate::finding::{Finding, Severity};
 const ELSEWHERE: &[&str] = &["--cwd", "--dir", "--filter", "--prefix", "--workspace", "-C", "-F", "workspace"];
 
 /// What has it run a program, and no script of `package.json`.
-const RUNNERS: &[&str] = &["dlx", "exec"];
+const FOR_PROGRAMS: &[&str] = &["dlx", "exec"];
 
 pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
     for process in cluster.processes().filter(|it| !it.container.workload.is_drained_by_proxy()) {
@@ -21,21 +21,16 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
             None => format!("`{field}: [node, server.js]`"),
         };
         let exec = if process.entry.shell.is_some() { ", and with `exec` in front" } else { "" };
-        let how = match manager {
-            "npx" | "pnpx" => {
-                format!("as `node_modules/.bin/NAME` in place of `{manager} NAME`, once the image has it there{exec}")
-            }
+        let from_packages = |call: &str| {
+            format!("as `node_modules/.bin/NAME` in place of `{call} NAME`, once the image has it there{exec}")
+        };
+        let how = match (manager, process.entry.command.get(1).map(String::as_str)) {
+            ("npx" | "pnpx", _) => from_packages(manager),
             _ if runs_node(&process.entry.command) => {
                 let unless = if manager == "yarn" { ", unless Plug'n'Play finds its packages" } else { "" };
                 format!("by `node` without `{manager}`{exec}{unless}")
             }
-            _ if let [_, runner, ..] = process.entry.command.as_slice()
-                && RUNNERS.contains(&runner.as_str()) =>
-            {
-                format!(
-                    "as `node_modules/.bin/NAME` in place of `{manager} {runner} NAME`, once the image has it there{exec}"
-                )
-            }
+            (_, Some(word)) if FOR_PROGRAMS.contains(&word) => from_packages(&format!("{manager} {word}")),
             _ => format!(
                 "by the command behind the script's name in `package.json`, such as {example}; programs of packages are in `node_modules/.bin/`, and a `pre` script no longer runs"
             ),
@@ -74,6 +69,6 @@ fn runs_node(command: &[String]) -> bool {
     command
         .iter()
         .skip(1)
-        .find(|word| *word != "--" && !RUNNERS.contains(&word.as_str()))
+        .find(|word| *word != "--" && !FOR_PROGRAMS.contains(&word.as_str()))
         .is_some_and(|it| it == "node")
 }

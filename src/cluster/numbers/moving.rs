@@ -166,9 +166,11 @@ fn succeeds(probe: &Probe, answers: Duration) -> Duration {
 
 #[cfg(test)]
 mod tests {
+    use crate::cluster::platform::data::written_rows;
+
     #[test]
     fn every_row_is_read() {
         let text = include_str!("../../../data/provisioners.yaml");
-        assert_eq!(super::PROVISIONERS.len(), text.lines().filter(|line| line.starts_with("- ")).count());
+        assert_eq!(super::PROVISIONERS.len(), written_rows(text));
     }
 }

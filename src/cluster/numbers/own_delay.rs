@@ -197,9 +197,11 @@ fn is_zero(time: &str) -> bool {
 
 #[cfg(test)]
 mod tests {
+    use crate::cluster::platform::data::written_rows;
+
     #[test]
     fn every_row_is_read() {
         let text = include_str!("../../../data/own-delays.yaml");
-        assert_eq!(super::OWN_DELAYS.len(), text.lines().filter(|line| line.starts_with("- ")).count());
+        assert_eq!(super::OWN_DELAYS.len(), written_rows(text));
     }
 }

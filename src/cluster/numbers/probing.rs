@@ -270,6 +270,7 @@ fn nonzero(value: i64, default: i64) -> i64 {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::cluster::platform::data::written_rows;
     use crate::model::Spanned;
     use crate::source::{SourceId, Span};
 
@@ -281,7 +282,7 @@ mod tests {
     #[test]
     fn every_protocol_is_read() {
         let text = include_str!("../../../data/other-protocols.yaml");
-        assert_eq!(OTHER_PROTOCOLS.len(), text.lines().filter(|line| line.starts_with("- ")).count());
+        assert_eq!(OTHER_PROTOCOLS.len(), written_rows(text));
     }
 
     fn probe(initial_delay: Field<i64>, period: Field<i64>, failure_threshold: Field<i64>) -> Probe {

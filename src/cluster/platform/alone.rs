@@ -6,7 +6,7 @@ use std::sync::LazyLock;
 use serde::Deserialize;
 
 use super::data::{SELF_CONTAINED, holds, rows};
-use super::image::{Image, is_sidecar};
+use super::image::{Image, is_sidecar, name_and_words};
 use crate::cluster::{Cluster, ContainerRef, WorkloadRef};
 use crate::model::{Container, EnvVar, PodTemplate, PortRef, ServicePort, Spanned, Storage, Volume};
 use crate::source::Span;
@@ -310,10 +310,9 @@ fn by_scaffold(container: ContainerRef<'_>) -> Option<Span> {
 
 fn sign_in(container: ContainerRef<'_>) -> Option<(Span, &'static str)> {
     let own = container.container;
-    let image = own.image().map(|image| Image::parse(image).name);
-    let words = || image.into_iter().chain(own.words().flatten().flat_map(str::split_whitespace));
+    let words: Vec<&str> = name_and_words(own).collect();
     let sole = SOLE.iter().find(|row| {
-        let mut behind = words().skip_while(|word| !word.ends_with(&row.name));
+        let mut behind = words.iter().copied().skip_while(|word| !word.ends_with(&row.name));
         behind.any(|word| row.words.is_empty() || row.words.iter().any(|own| own == word))
     });
     let counts_one = |variable: &&EnvVar| {
@@ -420,10 +419,11 @@ pub(super) fn is_device(volume: &Volume) -> bool {
 #[cfg(test)]
 mod tests {
     use super::SOLE;
+    use crate::cluster::platform::data::written_rows;
 
     #[test]
     fn every_row_is_read() {
         let text = include_str!("../../../data/sole.yaml");
-        assert_eq!(SOLE.len(), text.lines().filter(|line| line.starts_with("- ")).count());
+        assert_eq!(SOLE.len(), written_rows(text));
     }
 }

@@ -10,6 +10,12 @@ pub(in crate::cluster) fn rows<T: DeserializeOwned>(text: &str) -> Vec<T> {
     serde_yaml::from_str(text).unwrap_or_default()
 }
 
+/// How many rows the text of a list has, so that a test can tell whether all were read.
+#[cfg(test)]
+pub(in crate::cluster) fn written_rows(text: &str) -> usize {
+    text.lines().filter(|line| line.starts_with("- ")).count()
+}
+
 /// A row of a list of names.
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
@@ -142,7 +148,7 @@ mod tests {
             (&AT_HOME, include_str!("../../../data/at-home.yaml")),
             (&WAKING_KEYS, include_str!("../../../data/waking-keys.yaml")),
         ] {
-            assert_eq!(list.len(), text.lines().filter(|line| line.starts_with("- ")).count(), "{text}");
+            assert_eq!(list.len(), written_rows(text), "{text}");
         }
     }
 

@@ -192,11 +192,12 @@ static LISTENERS: LazyLock<Vec<Listener>> = LazyLock::new(|| rows(include_str!("
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::cluster::platform::data::written_rows;
 
     #[test]
     fn every_row_is_read() {
         let text = include_str!("../../../data/signal-handlers.yaml");
-        assert_eq!(LISTENERS.len(), text.lines().filter(|line| line.starts_with("- ")).count());
+        assert_eq!(LISTENERS.len(), written_rows(text));
     }
 
     #[test]

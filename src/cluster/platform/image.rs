@@ -190,6 +190,12 @@ impl Role {
     }
 }
 
+/// The name of a container's image, which often stands for its program, and then the words of its command and its script.
+pub(super) fn name_and_words(container: &Container) -> impl Iterator<Item = &str> {
+    let name = container.image().map(|image| Image::parse(image).name);
+    name.into_iter().chain(container.words().flatten().flat_map(str::split_whitespace))
+}
+
 /// A name, and the words with which it begins and ends.
 fn ends(name: &str) -> impl Iterator<Item = &str> {
     let halves = name.match_indices(['-', '_']).flat_map(|(at, _)| [name.get(..at), name.get(at + 1..)]);
@@ -277,6 +283,7 @@ pub(crate) fn is_to_fill_in(address: &str) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::cluster::platform::data::written_rows;
 
     #[test]
     fn what_no_registry_has_is_from_the_own_machine() {
@@ -324,9 +331,8 @@ mod tests {
 
     #[test]
     fn every_row_is_read() {
-        let rows = |text: &str| text.lines().filter(|line| line.starts_with("- ")).count();
-        assert_eq!(STOP_SIGNALS.len(), rows(include_str!("../../../data/stop-signals.yaml")));
-        assert_eq!(SIDECARS.len(), rows(include_str!("../../../data/sidecars.yaml")));
+        assert_eq!(STOP_SIGNALS.len(), written_rows(include_str!("../../../data/stop-signals.yaml")));
+        assert_eq!(SIDECARS.len(), written_rows(include_str!("../../../data/sidecars.yaml")));
     }
 
     #[test]

@@ -1,6 +1,6 @@
 //! Containers that the others of their pod need though they declare no port: for a way to other servers, or for their files.
 
-use super::image::Image;
+use super::image::{Image, name_and_words};
 use crate::cluster::{Cluster, ContainerRef};
 use crate::model::{Container, Propagation};
 
@@ -25,16 +25,16 @@ impl Cluster<'_> {
 /// Whether a container passes on what the others of its pod send. The same programs also lead into a pod.
 /// Source: the READMEs of jnovack/autossh, ghostunnel/ghostunnel and alpine-docker/socat.
 fn leads_outside(container: &Container) -> bool {
-    let image = container.image().map(|image| Image::parse(image).name);
-    let words = || image.into_iter().chain(container.words().flatten().flat_map(str::split_whitespace));
-    let behind = |program: &'static str| words().skip_while(move |word| word.rsplit('/').next() != Some(program));
+    let words: Vec<&str> = name_and_words(container).collect();
+    let behind =
+        |program: &'static str| words.iter().copied().skip_while(move |word| word.rsplit('/').next() != Some(program));
     let forwards_locally = |word: &str| ["-L", "-NL", "-fNL"].iter().any(|flag| word.starts_with(flag));
     let dials_out = |word: &str| {
         let word = word.to_ascii_lowercase();
         let address = ["tcp:", "tcp4:", "tcp-connect:", "openssl:"].iter().find_map(|kind| word.strip_prefix(kind));
         address.is_some_and(|address| !address.starts_with("localhost") && !address.starts_with("127."))
     };
-    image == Some("gluetun")
+    container.image().is_some_and(|image| Image::parse(image).name == "gluetun")
         || behind("ssh").chain(behind("autossh")).any(forwards_locally)
         || behind("socat").any(dials_out)
         || behind("ghostunnel").any(|word| word == "client")

@@ -55,6 +55,7 @@ pub(in crate::cluster) fn may_come_later(key: &str, values: &[&str]) -> bool {
 #[cfg(test)]
 mod tests {
     use super::{may_come_later, rows};
+    use crate::cluster::platform::data::written_rows;
 
     #[test]
     fn every_row_is_read_and_says_one_thing() {
@@ -62,7 +63,7 @@ mod tests {
         let of_one_kind =
             |row: &&super::Row| [&row.label, &row.prefix, &row.role, &row.member].into_iter().flatten().count() == 1;
         let good = rows().iter().filter(of_one_kind).count();
-        assert_eq!(good, text.lines().filter(|line| line.starts_with("- ")).count());
+        assert_eq!(good, written_rows(text));
     }
 
     #[test]

@@ -273,12 +273,12 @@ fn runs_windows(container: &Container) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::cluster::platform::data::written_rows;
 
     #[test]
     fn every_row_is_read() {
-        let rows = |text: &str| text.lines().filter(|line| line.starts_with("- ")).count();
-        assert_eq!(ROWS.len(), rows(include_str!("../../../data/shellless.yaml")));
-        assert_eq!(WITH_BASH.len(), rows(include_str!("../../../data/bash-on-alpine.yaml")));
+        assert_eq!(ROWS.len(), written_rows(include_str!("../../../data/shellless.yaml")));
+        assert_eq!(WITH_BASH.len(), written_rows(include_str!("../../../data/bash-on-alpine.yaml")));
     }
 
     #[test]

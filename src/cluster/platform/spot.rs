@@ -137,9 +137,11 @@ impl Expression {
 
 #[cfg(test)]
 mod tests {
+    use crate::cluster::platform::data::written_rows;
+
     #[test]
     fn every_row_is_read() {
         let text = include_str!("../../../data/spot-nodes.yaml");
-        assert_eq!(super::KINDS.len(), text.lines().filter(|line| line.starts_with("- ")).count());
+        assert_eq!(super::KINDS.len(), written_rows(text));
     }
 }

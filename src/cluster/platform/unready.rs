@@ -101,10 +101,11 @@ fn asks_for_lead(probe: &Probe) -> bool {
 
 #[cfg(test)]
 mod tests {
+    use crate::cluster::platform::data::written_rows;
+
     #[test]
     fn every_row_is_read() {
-        let rows =
-            include_str!("../../../data/reached-unready.yaml").lines().filter(|line| line.starts_with("- ")).count();
+        let rows = written_rows(include_str!("../../../data/reached-unready.yaml"));
         assert_eq!(super::REACHED_UNREADY.len(), rows);
     }
 }

@@ -49,7 +49,7 @@ pub(super) fn settle<'f>(diagnostics: &mut [Diagnostic], file: impl Fn(SourceId)
                 let says_so = |text: &str| has_any(text, AT_ONCE) && !has_any(text, &["avoid", "n't", "never", "not "]);
                 keys.chain([&place]).find_map(|at| reason_at(file(at.source)?, *at, &says_so))
             }
-            // `nodeName` has a better form, whatever it is for.
+            // The error is a `nodeName` without a need for the node, which no comment makes right.
             "pinned-to-node" if diagnostic.severity < Severity::Error => {
                 let says_so = |text: &str| has_any(text, &[" pin", "#pin"]) && has_any(text, PURPOSE);
                 keys.chain([&place]).find_map(|at| reason_at(file(at.source)?, *at, &says_so))

@@ -91,11 +91,12 @@ impl Program {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::cluster::platform::data::written_rows;
 
     #[test]
     fn every_row_is_read() {
         let text = include_str!("../../../../data/stop-times.yaml");
-        assert_eq!(PROGRAMS.len(), text.lines().filter(|line| line.starts_with("- ")).count());
+        assert_eq!(PROGRAMS.len(), written_rows(text));
         assert!(PROGRAMS.iter().all(|program| !program.name.is_empty() && !program.source.is_empty()));
     }
 

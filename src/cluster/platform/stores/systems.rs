@@ -287,11 +287,12 @@ pub(super) fn system_of(container: ContainerRef<'_>) -> Option<&'static System> 
 #[cfg(test)]
 mod tests {
     use super::SYSTEMS;
+    use crate::cluster::platform::data::written_rows;
 
     #[test]
     fn every_row_is_read() {
         let text = include_str!("../../../../data/stores.yaml");
-        assert_eq!(SYSTEMS.len(), text.lines().filter(|line| line.starts_with("- ")).count());
+        assert_eq!(SYSTEMS.len(), written_rows(text));
         assert!(SYSTEMS.iter().all(|system| system.source.starts_with("https://")));
     }
 }
