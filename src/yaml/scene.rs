@@ -350,7 +350,7 @@ impl Scene<'_> {
             .help("write the key of its list above it, or align it with the other items of that");
         }
         SyntaxError::new(self.span(key..at.max(key)), "a key stands below a line that already has a value")
-            .help("align it with the key that it belongs to")
+            .help("align it with the keys beside it; or, if it belongs below that line, remove the value there")
     }
 
     fn no_colon(self, at: usize) -> SyntaxError {
