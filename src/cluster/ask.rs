@@ -3,7 +3,10 @@
 use std::ops::Deref;
 use std::sync::OnceLock;
 
+use foldhash::HashMap;
+
 use super::platform::data::{PODLESS_KINDS, holds};
+use super::platform::image::is_sidecar;
 use super::relations::scope::ByFolder;
 use super::{Cluster, ContainerRef, Distance, Of, WorkloadRef, relations};
 use crate::finding::Subject;
@@ -202,6 +205,28 @@ impl Cluster<'_> {
         self.relations.budgets.targets_of(budget.id).iter().filter_map(|&id| self.workload(id))
     }
 
+    /// Those of them that can be there at once. Of several manifests for one workload it is the one with most pods, or one
+    /// whose pods nobody can count: a budget that blocks then does so whichever is applied.
+    pub fn workloads_under(&self, budget: Of<'_, Budget>) -> Vec<WorkloadRef<'_>> {
+        let pods = |workload| self.fewest_in_use(workload).unwrap_or(i64::MAX);
+        let (mut all, mut places) = (Vec::new(), HashMap::default());
+        for workload in self.workloads_of_budget(budget) {
+            let name = workload.object.metadata.name.known().ok_or(workload.id);
+            let place = *places.entry((&workload.object.kind.value, name)).or_insert(all.len());
+            match all.get_mut(place) {
+                None => all.push(workload),
+                Some(other) if pods(workload) > pods(*other) => *other = workload,
+                Some(_) => {}
+            }
+        }
+        all
+    }
+
+    /// Whether a budget guards no other workload than one, in whichever manifest.
+    pub fn guards_only(&self, budget: Of<'_, Budget>, workload: WorkloadRef<'_>) -> bool {
+        self.workloads_of_budget(budget).all(|other| other.is_called_as(workload))
+    }
+
     /// Whether everything that an object's selector could match here is known: no placeholder is in the way, and no
     /// match lies out of reach.
     pub fn selection_is_certain(&self, id: u32) -> bool {
@@ -228,10 +253,7 @@ impl Cluster<'_> {
     pub fn has_running_peer(&self, workload: WorkloadRef<'_>) -> bool {
         let own = workload.object;
         let runs_beside = |peer: WorkloadRef<'_>| {
-            let same = peer.object.kind.value == own.kind.value && peer.object.name() == own.name();
-            let variant = same && self.share_namespace(peer.object, own);
-            peer.id != workload.id
-                && !variant
+            !(peer.is_called_as(workload) && self.share_namespace(peer.object, own))
                 && peer.is_long_running()
                 && self.distance(peer.object, own) <= Distance::Near
                 && self.replicas_of(peer).lowest != Some(0)
@@ -263,6 +285,11 @@ impl Cluster<'_> {
     /// Whether two workloads or a budget and a workload are near enough to be one application.
     pub fn distance(&self, a: &Object, b: &Object) -> Distance {
         self.relations.scope.distance(a, b)
+    }
+
+    /// Whether two objects are in one folder and may be applied together: neither takes the place of the other's file.
+    pub(in crate::cluster) fn are_side_by_side(&self, a: &Object, b: &Object) -> bool {
+        self.relations.scope.share_folder(a, b) && self.distance(a, b) <= Distance::Near
     }
 
     /// Other complete workloads in the same namespace that are at most in a neighbouring folder.
@@ -342,15 +369,13 @@ impl Cluster<'_> {
         const MOST: usize = 512;
         let Some(folder) = self.relations.scope.folder(object) else { return false };
         let near = self.by_folder(&self.custom_by_folder, &self.relations.custom).near_in_any_order(folder);
-        near.take(MOST)
-            .filter_map(|id| self.object(id))
-            .any(|it| is_it(it) && self.distance(it, object) <= Distance::Folder)
+        near.take(MOST).filter_map(|id| self.object(id)).any(|it| is_it(it) && self.are_side_by_side(it, object))
     }
 
     pub(in crate::cluster) fn custom_resources_near(&self, object: &Object) -> impl Iterator<Item = &Object> {
         let near = self.near(object, &self.custom_by_folder, &self.relations.custom);
         let near = near.into_iter().filter_map(|id| self.objects.get(id as usize).map(Deref::deref));
-        near.filter(move |custom| self.distance(custom, object) <= Distance::Folder)
+        near.filter(move |custom| self.are_side_by_side(custom, object))
     }
 
     /// The pods that a workload makes; those of the referenced workload for a Rollout with `workloadRef`.
@@ -375,6 +400,11 @@ impl Cluster<'_> {
     pub fn containers<'c>(&'c self, workload: WorkloadRef<'c>) -> impl Iterator<Item = ContainerRef<'c>> {
         let containers = self.template_of(workload).map_or(&[][..], |template| &template.spec.containers);
         (0..).zip(containers).map(move |(index, container)| ContainerRef { workload, index, container, native: false })
+    }
+
+    /// The first of them that does not look after another one, or else the first.
+    pub(in crate::cluster) fn main_container<'c>(&'c self, workload: WorkloadRef<'c>) -> Option<ContainerRef<'c>> {
+        self.containers(workload).find(|it| !is_sidecar(it.container)).or_else(|| self.containers(workload).next())
     }
 
     /// A workload's native sidecars: init containers with `restartPolicy: Always`.

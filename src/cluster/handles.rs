@@ -54,6 +54,11 @@ impl<T> Of<'_, T> {
 }
 
 impl WorkloadRef<'_> {
+    /// Whether it has the kind and the name of another one. In one namespace both are manifests for the same.
+    pub(in crate::cluster) fn is_called_as(&self, other: WorkloadRef<'_>) -> bool {
+        self.object.kind.value == other.object.kind.value && self.object.name() == other.object.name()
+    }
+
     /// Where to point when a field of `spec` is not written: at `spec`, or at the name.
     pub fn head(&self) -> Span {
         self.spec.as_ref().map_or_else(|| self.object.title(), |spec| spec.key)
@@ -146,7 +151,7 @@ impl Deref for ContainerRef<'_> {
 impl<'c> ContainerRef<'c> {
     /// Its image, whatever the version.
     pub(super) fn repository(self) -> Option<&'c str> {
-        Some(Image::parse(self.container.image()?).repository)
+        Some(Image::parse(self.container.named_image()?).repository)
     }
 
     /// As the subject of a finding.

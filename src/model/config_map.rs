@@ -43,6 +43,7 @@ const WORDS: &[&str] = &[
     "GUNICORN",
     "sidekiq.yml",
     "SIDEKIQ_TIMEOUT",
+    "REMAP_SIGTERM",
     "RAILS_ENV",
     "SPRING_PROFILES",
     "QUARKUS_PROFILE",
@@ -71,6 +72,15 @@ const WORDS: &[&str] = &[
     "retry_join",
     "server.2=",
     "ZOO_SERVERS",
+    "ZOOKEEPER_SERVERS",
+    "NODE_MASTER",
+    "PROCESS_ROLES",
+    "INSYNC_REPLICAS",
+    "_REPLICA_SET_",
+    "_LOCAL_CONFIG",
+    "_RAFT_",
+    "CONSUL_AGENT_MODE",
+    "CONSUL_BOOTSTRAP",
     // For programs of which one may run.
     "sqlite",
     "jdbc:h2:",
@@ -79,6 +89,7 @@ const WORDS: &[&str] = &[
     "MQTT_CLIENT_ID",
     "SCHEDULER",
     "CRON",
+    "KC_",
     // For those that change their database when they start.
     "MIGRAT",
     "DDL_AUTO",
@@ -86,8 +97,12 @@ const WORDS: &[&str] = &[
     "LIQUIBASE",
     // Where nginx says that it runs.
     "nginx.pid",
-    // Where PostgreSQL keeps its data.
+    // Where a server keeps its data, and whether it has any of its own.
     "PGDATA",
+    "SURREAL_PATH",
+    "INFLUXDB3_OBJECT_STORE",
+    "REPLICATION_MODE",
+    "max_local_storage_nodes",
 ];
 
 /// Whether a ConfigMap's text may tell a program how to stop, who votes with it, where its data are, or that it is

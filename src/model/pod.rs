@@ -315,9 +315,23 @@ impl Container {
         self.name.place().unwrap_or(self.span)
     }
 
+    /// The number in its variable `PORT`.
+    pub(crate) fn told_port(&self) -> Option<i64> {
+        self.env.iter().rfind(|variable| variable.name == "PORT")?.value.as_ref()?.parse().ok()
+    }
+
     /// The image reference, when it is known.
     pub fn image(&self) -> Option<&str> {
         self.image.known().map(String::as_str)
+    }
+
+    /// The same if it tells what runs: its registry and its tag may be placeholders, as in `${MIRROR}/redis:${VERSION}`.
+    pub(crate) fn named_image(&self) -> Option<&str> {
+        let is_named = |pattern: &&str| {
+            let name = pattern.rsplit('/').next().and_then(|last| last.split([':', '@']).next()).unwrap_or("");
+            !name.is_empty() && !super::placeholder::in_text(name) && !name.contains(['}', '>', ')', ' '])
+        };
+        self.image().or_else(|| self.image_pattern.as_deref().filter(is_named))
     }
 
     /// The image reference, maybe with placeholders.

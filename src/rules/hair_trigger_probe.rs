@@ -6,7 +6,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
     // That one has the probe that its maker has published: the answer only fails without any connection.
     let is_tunnel = |image: &str| image.contains("cloudflare/cloudflared");
     let containers = cluster.all_containers().filter(|container| container.workload.is_long_running());
-    for container in containers.filter(|container| !container.image().is_some_and(is_tunnel)) {
+    for container in containers.filter(|container| !container.named_image().is_some_and(is_tunnel)) {
         for (of, probe) in container.judging_probes() {
             let Some(timeout) = cluster.only_chance(probe) else { continue };
             let harm = match of {

@@ -1,4 +1,4 @@
-use crate::cluster::Cluster;
+use crate::cluster::{Cluster, WorkloadRef};
 use crate::finding::{Finding, Severity};
 use crate::model::Selector;
 use crate::words::list;
@@ -8,10 +8,11 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         let Some(selector) = budget.selector.as_ref().filter(|selector| selector.is_empty() && !budget.v1beta1) else {
             continue;
         };
-        let titles: Vec<String> = cluster.workloads_of_budget(budget).map(|workload| workload.title()).collect();
+        let workloads = cluster.workloads_under(budget);
+        let titles: Vec<String> = workloads.iter().map(WorkloadRef::title).collect();
         let whose = if titles.len() > 1 { format!(": {} share one budget", list(&titles)) } else { String::new() };
         // Their pods end by themselves, and a budget cannot count them.
-        let has_only_jobs = cluster.workloads_of_budget(budget).all(|workload| !workload.is_long_running());
+        let has_only_jobs = workloads.iter().all(|workload| !workload.is_long_running());
         let mut finding = Finding::at(
             Selector::place(selector),
             format!("{} covers every pod of its namespace{whose}", budget.title()),
@@ -23,7 +24,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
             _ => "replace it by a budget per workload, each with `maxUnavailable: 1` and the labels of its pods as `selector`".to_owned(),
         })
         .about(budget.subject());
-        for workload in cluster.workloads_of_budget(budget).take(2) {
+        for workload in workloads.iter().take(2) {
             finding = finding.because(workload.object.title(), "its pods");
         }
         // A namespace of its own for one application.

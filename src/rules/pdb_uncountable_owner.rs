@@ -21,7 +21,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
                 (workload, "no controller says how many of them there are".to_owned())
             }
         };
-        let alone = cluster.workloads_of_budget(budget).all(|other| other.id == workload.id);
+        let alone = cluster.guards_only(budget, workload);
         let (budget_title, title) = (budget.title(), workload.title());
         let harm = match uncountable {
             Uncountable::Owner(_) => {

@@ -18,7 +18,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
                 Limit::MaxUnavailable(amount) => ("maxUnavailable", amount),
                 Limit::Neither | Limit::Unknown => continue,
             };
-            let Some(numbers) = cluster.budget_as_declared(budget) else { continue };
+            let Some(numbers) = cluster.budget_as_declared(budget).filter(|it| it.are_of(workload)) else { continue };
             let loses = numbers.allowed.min(quorum.members);
             if loses <= quorum.tolerates {
                 continue;

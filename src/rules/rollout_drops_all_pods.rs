@@ -69,8 +69,9 @@ fn all_nodes(cluster: &Cluster, workload: WorkloadRef<'_>) -> Option<Finding> {
     let amount = workload.strategy.rolling.as_ref()?.max_unavailable.set()?;
     let all = matches!(amount.value, Amount::Percent(100));
     // New managers of Longhorn wait until all old ones are gone. Source: longhorn/charts issue 245.
-    let has_to =
-        || cluster.containers(workload).any(|it| it.image().is_some_and(|image| image.contains("longhorn-manager")));
+    let has_to = || {
+        cluster.containers(workload).any(|it| it.named_image().is_some_and(|image| image.contains("longhorn-manager")))
+    };
     (all && cluster.strategy_of(workload) == StrategyKind::Rolling && !has_to()).then(|| {
         let finding = Finding::at(
             amount.place(),

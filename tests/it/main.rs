@@ -25,6 +25,7 @@ mod hazards;
 mod hook;
 mod kustomize;
 mod layers;
+mod layouts;
 mod live;
 mod mended;
 mod model;

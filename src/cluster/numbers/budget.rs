@@ -32,6 +32,11 @@ pub struct BudgetNumbers<'c> {
 }
 
 impl BudgetNumbers<'_> {
+    /// Whether they count the pods of a workload, and not those of another manifest for it.
+    pub fn are_of(&self, workload: WorkloadRef<'_>) -> bool {
+        self.matched.iter().any(|matched| matched.workload.id == workload.id)
+    }
+
     /// How many evictions it allows at a time while `healthy` pods are ready; more than usual during a rolling update.
     pub fn allowed_with(&self, healthy: i64) -> i64 {
         if self.expected <= 0 { 0 } else { (healthy - self.desired).max(0) }
@@ -240,7 +245,7 @@ impl Cluster<'_> {
         // without the number of a Job's pods.
         let is_count = matches!(limit, Limit::MinAvailable(amount) if matches!(amount.value, Amount::Count(_)));
         let counts = |workload: &WorkloadRef<'_>| workload.is_long_running() || (workload.is_job() && !is_count);
-        for workload in self.workloads_of_budget(budget).filter(counts) {
+        for workload in self.workloads_under(budget).into_iter().filter(counts) {
             let pods = pods(workload)?;
             matched.push(Matched { workload, pods, floor: self.replicas_of(workload).floor });
         }

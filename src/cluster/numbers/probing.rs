@@ -58,7 +58,7 @@ impl Cluster<'_> {
     /// Whether a container collects metrics or logs beside one that clients reach: a probe of it would take that one away.
     pub fn only_looks_on(&self, container: ContainerRef<'_>) -> bool {
         let looks_on = |container: ContainerRef<'_>| {
-            container.container.image().is_some_and(|image| stands_aside(Image::parse(image).name))
+            container.container.named_image().is_some_and(|image| stands_aside(Image::parse(image).name))
         };
         looks_on(container)
             && self.application_behind(container).is_none()

@@ -150,8 +150,9 @@ impl Cluster<'_> {
         let votes = if self.has_members_elsewhere(&member, members) { Match::Unknown } else { votes };
         // An arbiter votes, too.
         let images = |workload: WorkloadRef<'_>| {
-            let images =
-                self.containers(workload).filter_map(|it| Some(Image::parse(it.container.image()?).name.to_owned()));
+            let images = self
+                .containers(workload)
+                .filter_map(|it| Some(Image::parse(it.container.named_image()?).name.to_owned()));
             images.collect::<Vec<_>>()
         };
         let is_arbiter = |other: WorkloadRef<'_>| {

@@ -67,7 +67,7 @@ impl Cluster<'_> {
         let scales_it = |it: &Object| {
             let name = workload.object.name();
             scaled_by_nodes(it).map_or_else(|| it.name().starts_with(name), |target| target == name)
-                && self.distance(it, workload.object) <= Distance::Folder
+                && self.are_side_by_side(it, workload.object)
         };
         if workload.replicas.is_absent() && scalers.any(scales_it) {
             return unknown;
@@ -139,7 +139,7 @@ pub(in crate::cluster) fn scaled_by_nodes(object: &Object) -> Option<&str> {
     let Body::Workload(workload) = &object.body else { return None };
     let container = workload.template.as_ref()?.spec.containers.first()?;
     let target = container.words().flatten().find_map(|word| word.strip_prefix("--target="))?;
-    container.image()?.contains("proportional-autoscaler").then(|| target.rsplit('/').next())?
+    container.named_image()?.contains("proportional-autoscaler").then(|| target.rsplit('/').next())?
 }
 
 impl Of<'_, Autoscaler> {

@@ -99,7 +99,8 @@ impl Cluster<'_> {
 
     /// Whether a container with another image gets the variable at a place, too.
     fn is_read_by_other(&self, container: ContainerRef<'_>, variable: Span) -> bool {
-        let mut others = self.all_containers().filter(|it| it.env_from && it.image() != container.image());
+        let mut others =
+            self.all_containers().filter(|it| it.env_from && it.image_or_pattern() != container.image_or_pattern());
         others.any(|other| self.written_variables(other).iter().any(|it| it.place == variable))
     }
 

@@ -307,7 +307,8 @@ impl Cluster<'_> {
         let is_plain =
             |workload| self.containers(workload).all(|it| it.probes().next().is_none() && !self.has_hook(it));
         let mut behind = self.workloads_of_service(service);
-        behind.next().is_some_and(|it| self.is_only_pod(it) && is_plain(it)) && behind.next().is_none()
+        let Some(first) = behind.next().filter(|it| self.is_only_pod(*it) && is_plain(*it)) else { return false };
+        behind.all(|it| it.is_called_as(first) && self.is_only_pod(it) && is_plain(it))
     }
 
     fn is_only_pod(&self, workload: WorkloadRef<'_>) -> bool {

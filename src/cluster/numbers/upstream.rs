@@ -96,7 +96,8 @@ impl ContainerRef<'_> {
             // Workers borrow its image.
             Some(program) => program.is_some_and(is_fpm) || says(SERVERS) && says(&["unix:", ".sock"]),
             None => {
-                is_fpm(self.name()) || self.container.image().is_some_and(is_fpm) && !is_called_a_worker(self.name())
+                is_fpm(self.name())
+                    || self.container.named_image().is_some_and(is_fpm) && !is_called_a_worker(self.name())
             }
         }
     }
@@ -115,7 +116,7 @@ fn looks_like_upstream(container: ContainerRef<'_>, proxy: ContainerRef<'_>) -> 
 }
 
 fn is_proxy(container: ContainerRef<'_>) -> bool {
-    container.container.image().is_some_and(|image| PROXIES.contains(&Image::parse(image).name))
+    container.container.named_image().is_some_and(|image| PROXIES.contains(&Image::parse(image).name))
 }
 
 /// The ports that a text names at the pod's own address; `None` for one that a variable holds.

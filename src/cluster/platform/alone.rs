@@ -153,7 +153,8 @@ impl Cluster<'_> {
         let bot = || {
             let is_bot =
                 workload.object.name().split('-').skip(1).any(|word| word == "bot") || workload.object.name() == "bot";
-            let is_bridge = self.containers(workload).any(|it| it.image().is_some_and(|it| it.contains("/mautrix/")));
+            let is_bridge =
+                self.containers(workload).any(|it| it.named_image().is_some_and(|it| it.contains("/mautrix/")));
             (is_bot || is_bridge).then(|| (workload.object.title(), "each of its pods may answer every message"))
         };
         let said = || {
@@ -202,11 +203,11 @@ impl Cluster<'_> {
         self.containers(workload).any(|it| {
             // Programs have some of them built in.
             let ports = it.ports.iter().filter_map(|port| port.name.known().map(String::as_str));
-            let image = it.image().filter(|_| !is_in_front(it.container)).map(|image| Image::parse(image).name);
+            let image = it.named_image().filter(|_| !is_in_front(it.container)).map(|image| Image::parse(image).name);
             image.into_iter().chain(ports).any(|name| GROUPS.contains(&name))
                 || image.is_some_and(|name| name.starts_with("keycloak-"))
                     && it.words().any(|word| word == Some("start"))
-                || it.env.iter().any(|it| ["KC_CACHE", "KC_DB"].contains(&it.name.as_str()))
+                || self.written_variables(it).iter().any(|it| ["KC_CACHE", "KC_DB"].contains(&it.name))
         })
     }
 
@@ -224,7 +225,9 @@ impl Cluster<'_> {
     fn undeclared_port_of_store(&self, workload: WorkloadRef<'_>) -> Option<Span> {
         self.containers(workload).all(|it| it.ports.is_empty() && !is_in_front(it.container)).then_some(())?;
         let is_of_store = |port: &&ServicePort| matches!(port.target_port(), Some(PortRef::Number(number)) if OF_STORES.contains(&number));
-        let mut own = self.services_of(workload).filter(|it| self.workloads_of_service(*it).nth(1).is_none());
+        let mut own = self
+            .services_of(workload)
+            .filter(|it| self.workloads_of_service(*it).all(|one| one.is_called_as(workload)));
         own.find_map(|service| Some(service.ports.iter().find(is_of_store)?.place.place()))
     }
 }
@@ -295,7 +298,7 @@ pub(in crate::cluster) fn is_manager(container: &Container) -> bool {
 /// Whether a container runs an operator, by its image and its workload: a webhook beside it often has the same image.
 fn is_operator(container: ContainerRef<'_>) -> bool {
     container.workload.object.name().ends_with("operator")
-        && container.image().is_some_and(|image| Image::parse(image).name.ends_with("operator"))
+        && container.named_image().is_some_and(|image| Image::parse(image).name.ends_with("operator"))
 }
 
 /// Where a container runs a `manager` that was made by kubebuilder, whose flag for an election is off by default, and that
@@ -368,7 +371,7 @@ fn state_in(container: ContainerRef<'_>) -> Option<(Span, &'static str)> {
         return Some((container.title(), "each Traefik asks for certificates by itself"));
     }
     if own
-        .image()
+        .named_image()
         .map(Image::parse)
         .is_some_and(|it| [it.name, it.last(2)].iter().any(|name| holds(&SELF_CONTAINED, name)))
     {
@@ -383,7 +386,7 @@ fn state_in(container: ContainerRef<'_>) -> Option<(Span, &'static str)> {
     if starts_store
         || words().any(|word| word == "namenode")
         || flags.any(names_data)
-        || own.image().is_some_and(|image| is_called_database(Image::parse(image).name))
+        || own.named_image().is_some_and(|image| is_called_database(Image::parse(image).name))
     {
         return Some((container.title(), OWN_DATA));
     }
@@ -398,7 +401,7 @@ fn state_in(container: ContainerRef<'_>) -> Option<(Span, &'static str)> {
 /// Whether a container takes the requests for another server.
 pub(super) fn is_in_front(container: &Container) -> bool {
     // `gateway-db` is the database of one.
-    let last = container.image().and_then(|image| Image::parse(image).name.rsplit('-').next());
+    let last = container.named_image().and_then(|image| Image::parse(image).name.rsplit('-').next());
     is_sidecar(container) || last.is_some_and(|last| IN_FRONT.iter().any(|word| last.contains(word)))
 }
 

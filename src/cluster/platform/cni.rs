@@ -9,7 +9,7 @@ impl Cluster<'_> {
     pub fn is_network_plugin(&self, workload: WorkloadRef<'_>) -> bool {
         let says = |name: &str| name.split(['/', '-']).any(|word| word == "cni");
         let by_image =
-            |container: ContainerRef<'_>| container.image().is_some_and(|image| says(Image::parse(image).name));
+            |container: ContainerRef<'_>| container.named_image().is_some_and(|image| says(Image::parse(image).name));
         let by_folder = |volume: &Volume| matches!(&volume.storage, Storage::HostPath(path) if says(path));
         workload.is_per_node()
             && (self.containers(workload).any(by_image)

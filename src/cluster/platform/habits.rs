@@ -155,7 +155,7 @@ pub(in crate::cluster) fn outlives(container: &Container, signal: &str) -> bool 
     const JAVA: &[&str] = &["java", "jdk", "jre", "temurin", "corretto", "tomcat", "jetty"];
     match signal {
         "QUIT" => {
-            let words = container.words().flatten().chain(container.image());
+            let words = container.words().flatten().chain(container.named_image());
             words.flat_map(|word| word.split(|c: char| !c.is_ascii_alphabetic())).any(|part| JAVA.contains(&part))
                 || container
                     .env
@@ -191,6 +191,6 @@ pub(in crate::cluster) fn is_server(container: &Container, process: &str) -> boo
 fn is_there_for(container: &Container, program: &str) -> bool {
     let words: Vec<&str> = container.words().flatten().collect();
     let command = hook::entrypoint(&words).command;
-    let image = container.image().map_or("", |image| Image::parse(image).name);
+    let image = container.named_image().map_or("", |image| Image::parse(image).name);
     [container.name(), image, command.first().map_or("", String::as_str)].iter().any(|name| name.contains(program))
 }

@@ -77,7 +77,7 @@ fn waits(container: &Container) -> bool {
             // Source: kubernetes `test/images/agnhost/Dockerfile`. The documentation's `dnsutils` is one.
             // `startup-script` runs a script once for each node.
             let waiting = ["pause", "pause-amd64", "agnhost", "startup-script"];
-            container.image().is_some_and(|image| waiting.contains(&Image::parse(image).name))
+            container.named_image().is_some_and(|image| waiting.contains(&Image::parse(image).name))
         }
         Some(words) => (only_waiting(&words) || waits_in_the_end(&words)) && !answers(container),
         None => false,

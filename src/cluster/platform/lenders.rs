@@ -34,7 +34,7 @@ fn leads_outside(container: &Container) -> bool {
         let address = ["tcp:", "tcp4:", "tcp-connect:", "openssl:"].iter().find_map(|kind| word.strip_prefix(kind));
         address.is_some_and(|address| !address.starts_with("localhost") && !address.starts_with("127."))
     };
-    container.image().is_some_and(|image| Image::parse(image).name == "gluetun")
+    container.named_image().is_some_and(|image| Image::parse(image).name == "gluetun")
         || behind("ssh").chain(behind("autossh")).any(forwards_locally)
         || behind("socat").any(dials_out)
         || behind("ghostunnel").any(|word| word == "client")

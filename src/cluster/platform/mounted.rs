@@ -150,12 +150,24 @@ impl Cluster<'_> {
         let own = container.workload.object;
         let named = self.lookup().config_maps(name).iter().filter_map(|&id| self.object(id));
         let maps = named.filter(|object| object.name() == name && self.share_namespace(object, own));
-        let nearest = maps.min_by_key(|object| self.distance(object, own))?;
+        let nearest = maps.clone().min_by_key(|object| self.distance(object, own))?;
+        // As in `k8s/config/` and `k8s/apps/web/`.
+        let is_the_only_one = || {
+            own.namespace().is_some_and(|namespace| nearest.namespace() == Some(namespace))
+                && maps.count() == 1
+                && self.relations.scope.are_cousins(nearest, own)
+                && !self.are_for_other_places(nearest, own)
+        };
         match &nearest.body {
-            Body::ConfigMap(map) if self.distance(nearest, own) <= Distance::Near => Some(map),
+            Body::ConfigMap(map) if self.distance(nearest, own) <= Distance::Near || is_the_only_one() => Some(map),
             _ => None,
         }
     }
+}
+
+/// The value that holds for a name, as it is written.
+pub(in crate::cluster) fn value_of<'c>(variables: &[Variable<'c>], name: &str) -> Option<&'c str> {
+    variables.iter().rfind(|it| it.name == name)?.text
 }
 
 /// The file of a path.

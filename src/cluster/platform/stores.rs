@@ -6,6 +6,7 @@ mod systems;
 use self::folders::{has_settings, made_of_others, named_folders};
 use self::systems::{System, is_set, system_by_image, system_of};
 use super::image::{Image, is_sidecar};
+use super::mounted::value_of;
 use crate::cluster::{Cluster, ContainerRef, WorkloadRef};
 use crate::model::{Action, Field, Storage, Volume};
 use crate::source::Span;
@@ -74,7 +75,7 @@ impl Store<'_> {
         let container = self.container;
         let by_image = || {
             system_of(container).is_some_and(|it| it.rootless)
-                || container.image().is_some_and(|it| it.contains("bitnami"))
+                || container.named_image().is_some_and(|it| it.contains("bitnami"))
         };
         container.workload.template.as_ref().is_some_and(|pod| !pod.spec.has_volume_group)
             && container.is_root.map_or_else(by_image, |is_root| !is_root)
@@ -93,7 +94,7 @@ impl Store<'_> {
             let entry = container.container.env.iter().rfind(|entry| entry.name == name)?;
             entry.value.as_deref().or_else(|| made_of_others(entry))
         };
-        let usual = || system.home(&Image::parse(container.image()?)).filter(|_| !has_settings(container));
+        let usual = || system.home(&Image::parse(container.named_image()?)).filter(|_| !has_settings(container));
         named_folders(container, system, written)
             .pop()
             .or_else(usual)
@@ -106,11 +107,6 @@ impl Store<'_> {
         let asked = self.container.readiness.as_ref().and_then(|probe| probe.action.as_ref());
         let Some(Action::Exec { command }) = asked.map(|action| &action.value) else { return false };
         command.iter().filter_map(Field::known).any(|word| word.contains(script))
-    }
-
-    /// Whether it gets all of its data from another server when it starts.
-    fn is_copy(&self) -> bool {
-        system_of(self.container).and_then(|it| it.copy.as_deref()).is_some_and(|told| is_set(self.container, told))
     }
 
     /// Whether its data are on a disk that the pod names itself, and that one node has at a time.
@@ -172,17 +168,20 @@ impl Cluster<'_> {
         })
     }
 
-    /// Whether the file of a member leaves it no role for which it keeps anything, and no variable gives it one.
+    /// Whether a server gets all of its data from another one when it starts.
+    fn is_copy(&self, store: Store<'_>) -> bool {
+        let told = system_of(store.container).and_then(|it| it.copy.as_deref());
+        told.is_some_and(|told| is_set(&self.written_variables(store.container), told))
+    }
+
+    /// Whether a member has no role for which it keeps anything: by its variables, or else by its file.
     fn has_idle_roles(&self, container: ContainerRef<'_>, system: &System) -> bool {
         let is_own = |path: &str| system.servers.iter().any(|server| path.ends_with(&format!("/{server}.yml")));
-        system
-            .roles
-            .as_ref()
-            .is_some_and(|roles| container.env.iter().all(|it| it.name != *roles && it.name != "node.data"))
-            && self
-                .mounted_files(container)
-                .iter()
-                .any(|file| is_own(&file.path) && system.is_idle_by(&file.text.value))
+        let variables = self.written_variables(container);
+        let is_untold = |roles: &String| variables.iter().all(|it| it.name != *roles && it.name != "node.data");
+        let by_file =
+            || self.mounted_files(container).iter().any(|it| is_own(&it.path) && system.is_idle_by(&it.text.value));
+        system.is_idle_with(&variables) || system.roles.as_ref().is_some_and(is_untold) && by_file()
     }
 
     /// Whether a workload is a Vault or a SurrealDB that is told to write nothing down.
@@ -190,10 +189,10 @@ impl Cluster<'_> {
     pub(in crate::cluster) fn keeps_data_in_memory(&self, workload: WorkloadRef<'_>) -> bool {
         self.containers(workload).any(|container| {
             let mut words = container.container.words().flatten().flat_map(str::split_whitespace);
-            let path = container.env.iter().filter(|it| it.name == "SURREAL_PATH").filter_map(|it| it.value.as_deref());
-            match container.image().map(|image| Image::parse(image).name) {
+            let path = || value_of(&self.written_variables(container), "SURREAL_PATH");
+            match container.named_image().map(|image| Image::parse(image).name) {
                 Some("openbao" | "vault") => words.any(|word| word == "-dev"),
-                Some("surrealdb") => words.chain(path).any(|word| word == "memory"),
+                Some("surrealdb") => words.chain(path()).any(|word| word == "memory"),
                 _ => false,
             }
         })
@@ -204,7 +203,7 @@ impl Cluster<'_> {
     pub fn store_in_pod<'c>(&'c self, workload: WorkloadRef<'c>) -> Option<Store<'c>> {
         let store = self.store_of(workload)?;
         let ends = match store.data {
-            Data::Nowhere(_) => !store.expendable && !workload.is_arbiter() && !store.is_copy(),
+            Data::Nowhere(_) => !store.expendable && !workload.is_arbiter() && !self.is_copy(store),
             Data::Missed(_) | Data::ByName(_) => true,
             Data::Shared { .. } | Data::Own | Data::Unknown => false,
         };

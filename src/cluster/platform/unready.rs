@@ -30,7 +30,7 @@ impl Cluster<'_> {
 
     /// Whether somebody may have to unlock each new pod of a workload.
     pub fn may_start_locked(&self, workload: WorkloadRef<'_>) -> bool {
-        let mut images = self.containers(workload).filter_map(|it| it.container.image()).map(Image::parse);
+        let mut images = self.containers(workload).filter_map(|it| it.container.named_image()).map(Image::parse);
         images.any(|image| REACHED_UNREADY.iter().any(|row| row.name == image.name))
     }
 
@@ -67,7 +67,7 @@ impl Cluster<'_> {
     /// Whether a probe connects to a port that only the leader opens. Source: cloudnative-pg/plugin-barman-cloud#419.
     fn listens_as_leader(&self, container: ContainerRef<'_>, probe: &Probe) -> bool {
         matches!(probe.action.as_ref().map(|action| &action.value), Some(Action::TcpSocket { .. }))
-            && container.image().is_some_and(|image| Image::parse(image).name == "plugin-barman-cloud")
+            && container.named_image().is_some_and(|image| Image::parse(image).name == "plugin-barman-cloud")
             && self.elects_leader(container.workload)
     }
 
@@ -80,9 +80,9 @@ impl Cluster<'_> {
                 command.first().and_then(Field::known).is_some_and(|it| it == "chkmqready")
             }
             Some(Action::TcpSocket { .. }) => {
-                container.image().is_some_and(|image| Image::parse(image).name.starts_with("activemq"))
+                container.named_image().is_some_and(|image| Image::parse(image).name.starts_with("activemq"))
                     && (self.template_of(container.workload).is_some_and(|it| !it.spec.claims.is_empty())
-                        || container.env.iter().any(|it| it.name.contains("JDBC")))
+                        || self.written_variables(container).iter().any(|it| it.name.contains("JDBC")))
             }
             _ => false,
         };

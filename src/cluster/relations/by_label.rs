@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use foldhash::HashMap;
+use foldhash::{HashMap, HashSet};
 
 use super::matches::{Fit, Matches, Pods};
 use super::scope::{Agreement, Asker, Distance};
@@ -11,6 +11,10 @@ use super::{Candidate, Relations, at, best, workload_of};
 use crate::cluster::platform::flagger::primary_label;
 use crate::join::{Join, by_parts};
 use crate::model::{Body, Labels, Object, Selector};
+use crate::source::SourceId;
+
+/// Up to so many workloads with the labels that a selector asks for may be parts of one application.
+const OF_ONE_APPLICATION: usize = 32;
 
 impl Relations {
     /// Relations by label.
@@ -28,11 +32,15 @@ impl Relations {
         );
         let selecting: Vec<Selecting<'_>> =
             (0..).zip(objects).filter_map(|(id, object)| Selecting::new(id, object)).collect();
+        let with_own: HashSet<_> = selecting.iter().map(|it| (it.object.span.source, it.is_of_service())).collect();
         let part = (selecting.len() / PARTS + 1).max(FEW);
         let chosen = by_parts(join, selecting, part, &|selecting| {
             let mut matches = Matches::new(objects, &self.scope, &pods);
             let mut known = HashMap::default();
-            selecting.iter().map(|selecting| self.chosen(objects, selecting, &mut matches, &mut known)).collect()
+            selecting
+                .iter()
+                .map(|selecting| self.chosen(objects, selecting, &with_own, &mut matches, &mut known))
+                .collect()
         });
         let mut asked: HashMap<*const Answer, Asked> = HashMap::default();
         for Chosen { answer, .. } in &chosen {
@@ -65,16 +73,17 @@ impl Relations {
         Some(passing.iter().map(|part| own.clone().with(&part.entries)).collect())
     }
 
-    /// The workloads that a selector is about.
+    /// The workloads that a selector is about. `with_own` are the files that have a Service, or else a budget.
     fn chosen<'o>(
         &self,
         objects: &[&Object],
         from: &Selecting<'o>,
+        with_own: &HashSet<(SourceId, bool)>,
         matches: &mut Matches<'o>,
         known: &mut HashMap<(usize, Asker), Arc<Answer>>,
     ) -> Chosen {
         let &Selecting { id, object, selector, everything } = from;
-        let of_service = matches!(object.body, Body::Service(_));
+        let of_service = from.is_of_service();
         let (matched, is_new) = matches.of(object, selector);
         let beside = matched.in_file_of(id, objects);
         let asker = if beside.is_empty() { self.scope.asker(object) } else { Asker::File(object.span.source) };
@@ -85,18 +94,20 @@ impl Relations {
         let candidate = |found: &Fit| {
             let other = at(objects, found.id)?;
             let Fit { id, certain, agreement } = *found;
-            Some(Candidate { id, distance: self.scope.distance(object, other), agreement, certain })
+            Some(Candidate { id, distance: self.scope.distance_by_labels(object, other), agreement, certain })
         };
         // Nothing is nearer than the same file.
-        let enough = !beside.is_empty() && !everything && matched.is_certain;
+        let is_few = matched.found.len() <= OF_ONE_APPLICATION;
+        let enough = !beside.is_empty() && !everything && matched.is_certain && !is_few;
         let near = if enough { beside.iter().collect() } else { matched.near(self.scope.folder(object)) };
+        // A placeholder in another corner of the project says nothing about this workload.
+        let is_near = |id: &u32| at(objects, *id).is_some_and(|it| self.scope.distance(object, it) <= Distance::Near);
+        let mut possible: Vec<u32> = near.iter().map(|found| found.id).filter(is_near).collect();
         let near = near.into_iter().filter_map(candidate);
         let mut near: Vec<Candidate> = near.filter(|candidate| candidate.distance <= Distance::Near).collect();
         if of_service && !matched.is_certain {
             fill_in_alike(&mut near, selector, objects);
         }
-        // A placeholder in another corner of the project says nothing about this workload.
-        let mut possible: Vec<u32> = near.iter().map(|candidate| candidate.id).collect();
         if is_new {
             possible.extend(matched.found.iter().filter(|found| found.certain).map(|found| found.id));
         }
@@ -109,11 +120,18 @@ impl Relations {
             let near = near.iter().filter(|candidate| candidate.certain);
             near.filter(|candidate| candidate.agreement == Agreement::Same).map(|candidate| candidate.id).collect()
         } else if near.iter().any(|candidate| candidate.certain) {
-            best(&near, object)
+            // A canary or a worker in a file of its own is one more beside the pods of this file.
+            let leans_on_others = |candidate: &&Candidate| {
+                let file = at(objects, candidate.id).map(|other| other.span.source);
+                candidate.certain
+                    && (candidate.distance, candidate.agreement) == (Distance::Folder, Agreement::Same)
+                    && file.is_some_and(|file| is_few && !with_own.contains(&(file, of_service)))
+            };
+            best(&near, object).into_iter().chain(near.iter().filter(leans_on_others).map(|it| it.id)).collect()
         } else {
             let related = |found: &&Fit| {
                 at(objects, found.id).is_some_and(|other| {
-                    self.scope.distance(object, other) <= Distance::Near
+                    self.scope.distance_by_labels(object, other) <= Distance::Near
                         || self.scope.are_cousins(object, other)
                         || self.scope.is_shared_by(object, other)
                 })
@@ -126,6 +144,7 @@ impl Relations {
             if may_be_beside { Vec::new() } else { self.best(objects, &related, object) }
         };
         targets.sort_unstable();
+        targets.dedup();
         let is_certain = !unclear && (!targets.is_empty() || all == 0);
         let answer = Arc::new(Answer { targets, possible, is_certain });
         known.insert(question, Arc::clone(&answer));
@@ -169,6 +188,10 @@ impl<'o> Selecting<'o> {
             _ => return None,
         };
         Some(Self { id, object, selector: selector?, everything })
+    }
+
+    fn is_of_service(&self) -> bool {
+        matches!(self.object.body, Body::Service(_))
     }
 }
 

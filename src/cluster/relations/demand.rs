@@ -208,7 +208,7 @@ fn tells(object: &Object) -> bool {
 
 fn is_complete(workload: &Workload) -> bool {
     let containers = workload.template.as_ref().map(|template| &template.spec.containers);
-    containers.into_iter().flatten().any(|container| container.image().is_some())
+    containers.into_iter().flatten().any(|container| container.named_image().is_some())
 }
 
 fn is_asked(workload: &Workload) -> bool {

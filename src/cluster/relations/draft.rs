@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use super::demand::Tellers;
 use super::purpose::{Purpose, Purposes};
 use crate::cluster::platform::image::Image;
-use crate::cluster::{Cluster, ContainerRef, Distance};
+use crate::cluster::{Cluster, ContainerRef};
 use crate::finding::Finding;
 use crate::model::{Body, Container, Object, Route};
 
@@ -92,7 +92,7 @@ pub(in crate::cluster) fn images_to_fill_in<'o>(objects: impl Iterator<Item = &'
 impl Cluster<'_> {
     /// Whether somebody has yet to say where the image of a container is, be it for another environment.
     pub(super) fn has_image_to_fill_in(&self, container: ContainerRef<'_>) -> bool {
-        let image = container.container.image().map(Image::parse);
+        let image = container.container.named_image().map(Image::parse);
         image.is_some_and(|image| image.is_to_fill_in() || self.owner.images_to_fill_in.contains(image.repository))
     }
 
@@ -121,7 +121,7 @@ impl Cluster<'_> {
             return false;
         }
         let is_from_localhost = |container: ContainerRef<'_>| {
-            container.image().is_some_and(|image| Image::parse(image).is_from_localhost())
+            container.named_image().is_some_and(|image| Image::parse(image).is_from_localhost())
         };
         // In what is used, a pipeline often puts another name in the place of `shop:latest`.
         let is_trial = self.purpose_of(budget.object) != Purpose::Use;
@@ -136,7 +136,7 @@ impl Cluster<'_> {
             all.map(|workload| workload.id).collect()
         });
         let is_beside = |object: &Object| {
-            object.namespace() == budget.object.namespace() && self.distance(object, budget.object) <= Distance::Folder
+            object.namespace() == budget.object.namespace() && self.are_side_by_side(object, budget.object)
         };
         guarded.peek().is_some() && guarded.all(|workload| self.containers(workload).any(is_local))
             || from_localhost.iter().filter_map(|&id| self.object(id)).any(is_beside)

@@ -40,8 +40,7 @@ impl Cluster<'_> {
             return None;
         }
         let service = self.nearest_service(workload, |service| self.sends_to(service, workload))?;
-        // The first container is the controller; others may help it.
-        let image = self.containers(workload).next().and_then(|container| container.container.image());
+        let image = self.main_container(workload).and_then(|container| container.container.named_image());
         let answers_nobody = image.is_some_and(|image| ONLY_WATCHED.contains(&Image::parse(image).name));
         (!answers_nobody && !self.is_asked_for_health(workload, service)).then_some(service.id)
     }
@@ -150,8 +149,9 @@ impl Cluster<'_> {
         // Many Services may select many workloads, so the question that takes longer is asked of few.
         let mut nearest: Option<(Distance, Of<'c, Service>)> = None;
         let preview = workload.strategy.blue_green.as_ref().and_then(|it| it.preview_service.known());
+        let preview = preview.or_else(|| workload.strategy.canary.as_ref()?.canary_service.known());
         for service in self.services_of(workload) {
-            // Clients come by the active one.
+            // Clients come by the active or the stable one.
             let is_preview = preview.is_some_and(|name| name == service.object.name());
             let distance =
                 if is_preview { Distance::Elsewhere } else { self.distance(service.object, workload.object) };
@@ -304,7 +304,7 @@ impl Cluster<'_> {
         let says_so = |text: &str| {
             text.lines().filter_map(|it| it.split('#').next()).flat_map(|it| it.split(['{', ';'])).any(listens)
         };
-        container.image().is_some_and(is_nginx)
+        container.named_image().is_some_and(is_nginx)
             && self
                 .mounted_files(container)
                 .iter()

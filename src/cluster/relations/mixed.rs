@@ -98,7 +98,7 @@ impl Cluster<'_> {
             let variants = workload.object.name() == rightful.object.name() && workload.kind == rightful.kind;
             // Neither declares the port then, and the same program listens on the same ones.
             let runs_the_same = || {
-                let first = self.containers(*workload).zip(self.containers(*rightful)).next();
+                let first = self.main_container(*workload).zip(self.main_container(*rightful));
                 first.is_some_and(|(own, theirs)| {
                     own.repository() == theirs.repository() && own.words().eq(theirs.words())
                 })
@@ -163,7 +163,7 @@ impl Cluster<'_> {
         let shows_nothing = own.iter().all(|it| it.ports.is_empty() && it.probes().next().is_none());
         let mut roles = OF_ROLES.iter().filter_map(|key| self.template_of(workload)?.labels.value(key));
         let is_one = is_called_so(workload) || shows_nothing && roles.any(is_called_a_worker);
-        let first = self.containers(workload).next().filter(|it| is_one && it.words().next().is_some());
+        let first = self.main_container(workload).filter(|it| is_one && it.words().next().is_some());
         if !shows_nothing && first.is_none() {
             return false;
         }
@@ -259,9 +259,7 @@ fn is_called_after(service: Of<'_, Service>, workload: WorkloadRef<'_>) -> bool 
 
 /// Whether the variable `PORT` of a container names a port. A worker has the variables of its server, and does not listen.
 fn is_told(container: ContainerRef<'_>, port: &PortRef) -> bool {
-    let told =
-        container.env.iter().find(|variable| variable.name == "PORT").filter(|_| !container.workload.takes_work());
-    told.and_then(|variable| variable.value.as_ref()?.parse().ok()).is_some_and(|it| *port == PortRef::Number(it))
+    container.told_port().is_some_and(|it| *port == PortRef::Number(it)) && !container.workload.takes_work()
 }
 
 /// Whether Helm runs a Job only when its release is removed, and the Service with it.

@@ -254,6 +254,10 @@ impl Cluster<'_> {
         selector: &'c Selector,
     ) -> impl Iterator<Item = NearMiss<'c>> + 'c {
         let mut near = self.worth_comparing(from, selector.wanted().map(|(_, value)| value));
+        // Among lessons a Service is often all that a file is to show.
+        if service(from).is_some() {
+            near.retain(|workload| self.relations.scope.distance_by_labels(workload.object, from) <= Distance::Near);
+        }
         near.sort_by_key(|workload| self.distance(workload.object, from));
         let here = |workload: &WorkloadRef<'c>| {
             agreement(&workload.object.metadata.namespace, &from.metadata.namespace).is_some()

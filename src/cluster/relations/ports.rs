@@ -100,7 +100,7 @@ fn purpose(name: &str) -> Option<usize> {
 /// Whether a container asks the CSI driver beside it whether it is well, for the driver's own probe.
 /// Source: kubernetes-csi/livenessprobe `README.md`.
 fn asks_driver(container: &Container) -> bool {
-    container.image().is_some_and(|image| Image::parse(image).name == "livenessprobe")
+    container.named_image().is_some_and(|image| Image::parse(image).name == "livenessprobe")
 }
 
 /// The port on which it answers; `None` where that is only known later.
@@ -116,7 +116,7 @@ fn driver_port(asker: &Container) -> Option<i64> {
 
 /// Whether a container is one of those that CSI itself puts beside drivers.
 fn is_of_csi(container: &Container) -> bool {
-    let image = container.image().map_or("", |image| Image::parse(image).last(2));
+    let image = container.named_image().map_or("", |image| Image::parse(image).last(2));
     ["sig-storage/csi-", "k8scsi/csi-"].iter().any(|start| image.starts_with(start))
 }
 
@@ -250,7 +250,7 @@ impl Cluster<'_> {
     /// Where a container listens in place of a port that it declares: `PORT` names another one, and only that is probed.
     pub fn listens_instead(&self, workload: WorkloadRef<'_>, port: &ContainerPort) -> Option<i64> {
         let container = self.containers(workload).find(|it| it.ports.iter().any(|own| own.span == port.span))?;
-        let told = container.env.iter().rfind(|variable| variable.name == "PORT")?.value.as_ref()?.parse().ok()?;
+        let told = container.told_port()?;
         let own = [PortRef::Number(*port.port.known()?), PortRef::Name(port.name.known()?.clone())];
         let is_declared = container.ports.iter().any(|it| it.port.known() == Some(&told));
         (!is_declared && probes(container, &PortRef::Number(told)) && !own.iter().any(|it| probes(container, it)))

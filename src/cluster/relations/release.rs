@@ -258,7 +258,7 @@ impl Cluster<'_> {
     }
 
     fn share_a_port(&self, a: WorkloadRef<'_>, b: WorkloadRef<'_>) -> bool {
-        let first = |of: WorkloadRef<'_>| self.containers(of).next()?.ports.first()?.port.known().copied();
+        let first = |of: WorkloadRef<'_>| self.main_container(of)?.ports.first()?.port.known().copied();
         first(a).is_some_and(|port| first(b) == Some(port))
     }
 

@@ -336,7 +336,7 @@ impl Cluster<'_> {
     /// Whether nobody loses anything while it starts again: people look at it now and then, it collects what its clients keep
     /// until it is taken, or its owner lets any other pod take its place.
     fn can_wait(&self, workload: WorkloadRef<'_>) -> bool {
-        let images = self.containers(workload).map(|container| container.container.image());
+        let images = self.containers(workload).map(|container| container.container.named_image());
         let names: Vec<_> = images.map(|image| image.map(|image| Image::parse(image).name)).collect();
         let collects = || !names.is_empty() && names.iter().all(|name| name.is_some_and(stands_aside));
         names.iter().flatten().any(|name| holds(&CONSOLES, name))
@@ -428,7 +428,7 @@ fn scales(autoscaler: &Of<'_, Autoscaler>) -> bool {
 
 /// Whether a container asks people who they are before it lets them see a console: `--upstream=http://prometheus:9090`.
 fn asks_for_console(container: &Container) -> bool {
-    let is_proxy = container.image().is_some_and(|image| Image::parse(image).name == "oauth2-proxy");
+    let is_proxy = container.named_image().is_some_and(|image| Image::parse(image).name == "oauth2-proxy");
     let upstreams =
         container.words().flatten().filter_map(|word| word.trim_start_matches('-').strip_prefix("upstream="));
     let mut hosts = upstreams.filter_map(|url| url.split_once("://")?.1.split(['.', ':', '/']).next()).peekable();

@@ -208,9 +208,22 @@ impl Scope {
         !alone && self.variants.contains(&y.id) && (x.id == y.id || !self.variants.contains(&x.id) && are_near(x, y))
     }
 
-    /// How near two objects' files are. In a folder of variants, each file is a world of its own: all others are as good
-    /// as elsewhere. So are those beside a file that holds the whole application again.
+    /// How near two objects' files are. What variants have in common is near each of them, and no nearer: it tells about
+    /// them, but only what is in one folder for good is certain to be applied together.
     pub(in crate::cluster) fn distance(&self, a: &Object, b: &Object) -> Distance {
+        let serves = |shared: &Object, variant: &Object| {
+            let is_mounted = matches!(shared.body, Body::ConfigMap(_) | Body::Claim(_));
+            (is_mounted || self.share_folder(shared, variant)) && self.is_shared_by(shared, variant)
+        };
+        match self.distance_by_labels(a, b) {
+            Distance::Elsewhere if serves(a, b) || serves(b, a) => Distance::Near,
+            distance => distance,
+        }
+    }
+
+    /// The same for a selector. In a folder of variants labels match everything, so that each file is a world of its own,
+    /// and all others are as good as elsewhere. So are those beside a file that holds the whole application again.
+    pub(super) fn distance_by_labels(&self, a: &Object, b: &Object) -> Distance {
         if a.span.source == b.span.source {
             return Distance::File;
         }
@@ -234,13 +247,13 @@ impl Scope {
     }
 
     /// Whether two objects are in one folder, be their files alternatives or not.
-    pub(super) fn share_folder(&self, a: &Object, b: &Object) -> bool {
+    pub(in crate::cluster) fn share_folder(&self, a: &Object, b: &Object) -> bool {
         self.folder(a).zip(self.folder(b)).is_some_and(|(x, y)| x.id == y.id)
     }
 
     /// Whether two folders are different, and below one folder that is at most two levels above each of them: as in
     /// `base/services/web/` and `base/deployments/`.
-    pub(super) fn are_cousins(&self, a: &Object, b: &Object) -> bool {
+    pub(in crate::cluster) fn are_cousins(&self, a: &Object, b: &Object) -> bool {
         let (Some(x), Some(y)) = (self.folder(a), self.folder(b)) else { return false };
         let above = |folder: &Folder| [folder.parent, folder.grandparent];
         x.id != y.id && above(x).into_iter().flatten().any(|folder| above(y).contains(&Some(folder)))

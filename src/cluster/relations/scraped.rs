@@ -28,7 +28,7 @@ impl Cluster<'_> {
     pub(super) fn leads_to_tunnel(&self, service: Of<'_, Service>) -> bool {
         let is_tunnel = |it: ContainerRef<'_>| {
             let has = |wanted: &str| it.container.words().flatten().any(|word| word == wanted);
-            it.container.image().is_some_and(|image| image.contains("cloudflare/cloudflared"))
+            it.container.named_image().is_some_and(|image| image.contains("cloudflare/cloudflared"))
                 && has("tunnel")
                 && has("run")
         };

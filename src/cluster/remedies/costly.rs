@@ -62,7 +62,7 @@ impl Cluster<'_> {
         };
         self.template_of(workload).is_some_and(|pod| temporary_mounts(pod).any(is_lost))
             || is_alone && self.autoscalers_of(workload).next().is_none() && !self.has_data(workload) && has_state()
-            || self.containers(workload).filter_map(|it| it.container.image()).any(queues_mail)
+            || self.containers(workload).filter_map(|it| it.container.named_image()).any(queues_mail)
                 && !self.has_data(workload)
     }
 }

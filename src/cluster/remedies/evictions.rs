@@ -136,7 +136,7 @@ impl Cluster<'_> {
 
     /// The workload of the one pod that a budget guards, if there is no other.
     fn only_pod_of<'c>(&'c self, budget: Of<'c, Budget>) -> Option<WorkloadRef<'c>> {
-        let mut all = self.workloads_of_budget(budget).filter(|it| self.fewest_in_use(*it) != Some(0));
+        let mut all = self.workloads_under(budget).into_iter().filter(|it| self.fewest_in_use(*it) != Some(0));
         all.next().filter(|it| self.fewest_in_use(*it) == Some(1) && all.next().is_none())
     }
 
@@ -256,7 +256,7 @@ impl Cluster<'_> {
 
     /// With how many pods at least the budgets that are for a workload alone let one go.
     pub fn fewest_for_budgets(&self, workload: WorkloadRef<'_>) -> Option<i64> {
-        let own = self.budgets_of(workload).filter(|budget| self.workloads_of_budget(*budget).nth(1).is_none());
+        let own = self.budgets_of(workload).filter(|budget| self.guards_only(*budget, workload));
         own.filter_map(|budget| budget.fewest_to_spare()).max()
     }
 
@@ -264,7 +264,7 @@ impl Cluster<'_> {
     pub fn counting_advice(&self, budget: Of<'_, Budget>, uncountable: Uncountable<'_>) -> String {
         let (Uncountable::Owner(workload) | Uncountable::Passing(workload) | Uncountable::NoController(workload)) =
             uncountable;
-        let alone = self.workloads_of_budget(budget).all(|other| other.id == workload.id);
+        let alone = self.guards_only(budget, workload);
         let instead = if budget.max_unavailable.is_absent() { "" } else { " in place of `maxUnavailable`" };
         let least = format!("write `minAvailable` as an integer{instead}");
         match uncountable {

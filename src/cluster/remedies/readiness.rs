@@ -92,7 +92,8 @@ impl Cluster<'_> {
         let is_other = |row: &Protocol| {
             protocols().any(|protocol| row.name == protocol) || row.port.is_some() && numbers.contains(&row.port)
         };
-        let is_fpm = number == FPM && container.words().flatten().chain(container.image()).any(|it| it.contains("fpm"));
+        let is_fpm =
+            number == FPM && container.words().flatten().chain(container.named_image()).any(|it| it.contains("fpm"));
         let connect = match self.accepts_early(container) {
             Some(who) => format!("an `exec` that asks it; no `tcpSocket`, which {who} answers before that"),
             None => format!("`tcpSocket: {{port: {number}}}`{}", if listens { "" } else { ", if it listens there" }),

@@ -9,7 +9,7 @@ use crate::cluster::platform::data::rows;
 use crate::cluster::platform::image::{Image, is_sidecar};
 use crate::cluster::relations::select::Match;
 use crate::cluster::{Cluster, ContainerRef, WorkloadRef};
-use crate::model::{Container, Mount};
+use crate::model::Mount;
 
 static SYSTEMS: LazyLock<Vec<System>> = LazyLock::new(|| rows(include_str!("../../../../data/quorum.yaml")));
 
@@ -112,7 +112,7 @@ impl Cluster<'_> {
     }
 
     fn member<'c>(&'c self, container: ContainerRef<'c>) -> Option<Member<'c>> {
-        let (reference, workload) = (Image::parse(container.image()?), container.workload);
+        let (reference, workload) = (Image::parse(container.named_image()?), container.workload);
         let image = reference.name;
         // Some build images of their own; a StatefulSet or its container is then named after what it runs.
         let own = if workload.is_stateful() { [container.name(), workload.object.name()] } else { [image; 2] };
@@ -128,7 +128,7 @@ impl Cluster<'_> {
                 && (system.also.is_empty() || system.also.iter().any(has))
                 && (system.flags.is_empty()
                     || system.flags.iter().any(has)
-                    || system.inline.as_ref().is_some_and(|inline| says_inline(inline, container.container)));
+                    || system.inline.as_ref().is_some_and(|inline| says_inline(inline, &settings)));
             let votes = system.role.as_ref().map_or(Match::Yes, |role| votes_in(role, &settings, &container.mounts));
             (is_member && votes != Match::No).then_some(Member { container, system, votes, settings })
         })
@@ -153,7 +153,7 @@ impl Member<'_> {
         let is_for_peers = |name: &str| system.peers.iter().any(|part| name.contains(part));
         let Some(spec) = container.workload.template.as_ref().map(|template| &template.spec) else { return false };
         !system.peers.is_empty()
-            && container.image().map(Image::parse).is_some_and(is_published)
+            && container.named_image().map(Image::parse).is_some_and(is_published)
             && container.words().next().is_none()
             && !container.env_from
             && !container.env.iter().any(|entry| is_for_peers(&entry.name))
@@ -196,10 +196,9 @@ impl Member<'_> {
     }
 }
 
-fn says_inline(inline: &Inline, container: &Container) -> bool {
-    let variables = container.env.iter().filter(|entry| inline.variables.contains(&entry.name));
-    variables.filter_map(|entry| entry.value.as_ref()).any(|value| {
-        let dense: String = value.split_whitespace().collect();
+fn says_inline(inline: &Inline, settings: &[String]) -> bool {
+    settings.iter().filter(|it| inline.variables.iter().any(|name| says(it, name))).any(|variable| {
+        let dense: String = variable.split_whitespace().collect();
         inline.says.iter().any(|text| dense.contains(text))
     })
 }
@@ -240,6 +239,18 @@ mod tests {
         assert_eq!(systems.len(), SYSTEMS.len());
         for system in &systems {
             assert!(!system.images.is_empty() && system.source.starts_with("https://"), "{}", system.name);
+        }
+    }
+
+    #[test]
+    fn a_config_map_is_read_that_tells_who_votes() {
+        let is_variable = |word: &&String| word.starts_with(|first: char| first.is_ascii_uppercase());
+        for system in SYSTEMS.iter() {
+            let inline = system.inline.iter().flat_map(|it| &it.variables);
+            let roles = system.role.iter().flat_map(|it| &it.settings);
+            for variable in system.flags.iter().chain(&system.without).chain(inline).chain(roles).filter(is_variable) {
+                assert!(crate::model::tells_stop_time(variable), "{variable}");
+            }
         }
     }
 

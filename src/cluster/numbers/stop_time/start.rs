@@ -61,7 +61,7 @@ impl<'c> Start<'c> {
             .process_of(container)
             .filter(|it| it.entry.pid1 == Pid1::Exec && it.entry.file.as_ref().is_some_and(has_one_end));
         let container = container.container;
-        let image = container.image().map(|image| Image::parse(image).name);
+        let image = container.named_image().map(|image| Image::parse(image).name);
         let mut start = Self { container, variables, words: Vec::new(), image, runtime: None };
         for item in
             container.command.iter().chain(&container.args).flat_map(|list| &list.value).take(read_items(container))

@@ -3,6 +3,7 @@
 use super::systems::System;
 use super::{Data, Missed};
 use crate::cluster::platform::image::Image;
+use crate::cluster::platform::mounted::{Variable, value_of};
 use crate::cluster::{Cluster, ContainerRef, WorkloadRef};
 use crate::model::{EnvSource, EnvVar, Mount, Storage, Volume};
 
@@ -33,11 +34,11 @@ impl Cluster<'_> {
     pub(super) fn data_of<'c>(&'c self, container: ContainerRef<'c>, system: &'static System) -> Data<'c> {
         let volumes = self.template_of(container.workload).map_or(&[][..], |template| &template.spec.volumes);
         let variables = self.written_variables(container);
-        let named = named_folders(container, system, |name| variables.iter().rfind(|it| it.name == name)?.text);
+        let named = named_folders(container, system, |name| value_of(&variables, name));
         let usual = system.folders.iter().map(String::as_str).filter(|_| named.is_empty());
         let folders = || named.iter().copied().chain(usual.clone());
         let volume_of = |name: &String| volumes.iter().find(|volume| volume.name.known() == Some(name));
-        let image = container.container.image().map(Image::parse).filter(|_| named.is_empty());
+        let image = container.container.named_image().map(Image::parse).filter(|_| named.is_empty());
         let home_beside = |path: &str| image.and_then(|image| system.home_beside(&image, path));
         let mut mounts = container.container.mounts.iter().filter(|mount| {
             // Configuration is often mounted into the same folder.
@@ -118,7 +119,7 @@ impl Cluster<'_> {
             Storage::Files => Data::Unknown,
             // A variable may be the pod's name.
             _ if below.contains('$') || names_by_variable(container, &mount.path) => Data::Unknown,
-            _ if system.apart.iter().any(|name| asks_for_several(container, name)) => Data::Own,
+            _ if system.apart.iter().any(|name| asks_for_several(container, &variables, name)) => Data::Own,
             _ if system.is_named_by_variable(container) => Data::Unknown,
             _ if (official.is_some() || workload.is_stateful()) && system.goes_by_pod(container) => {
                 let may_be_told = has_settings(container) || container.env_from;
@@ -223,9 +224,9 @@ pub(super) fn made_of_others(entry: &EnvVar) -> Option<&str> {
 }
 
 /// Whether a variable of a container, or an argument that sets the same, asks for more than one of something.
-fn asks_for_several(container: ContainerRef<'_>, name: &str) -> bool {
+fn asks_for_several(container: ContainerRef<'_>, variables: &[Variable<'_>], name: &str) -> bool {
     let one = format!("{name}=1");
-    container.env.iter().any(|entry| entry.name == name && entry.value.as_deref() != Some("1"))
+    variables.iter().any(|it| it.name == name && it.text != Some("1"))
         || container.words().flatten().any(|word| word.contains(name) && !word.ends_with(&one))
 }
 

@@ -10,6 +10,7 @@ use crate::cluster::ContainerRef;
 use crate::cluster::platform::alone::{election_by_flag, is_in_front};
 use crate::cluster::platform::data;
 use crate::cluster::platform::image::Image;
+use crate::cluster::platform::mounted::{Variable, value_of};
 use crate::model::Storage;
 
 /// A row of `data/stores.yaml`, where its fields are explained.
@@ -114,7 +115,7 @@ impl System {
     pub(super) fn is_solitary(&self, container: ContainerRef<'_>) -> bool {
         let spec = container.workload.template.as_ref().map(|template| &template.spec);
         self.solitary
-            && container.image().is_some_and(|image| self.is_official(&Image::parse(image)))
+            && container.named_image().is_some_and(|image| self.is_official(&Image::parse(image)))
             && container.words().next().is_none()
             && !has_settings(container)
             && spec.is_some_and(|spec| spec.containers.len() == 1 && spec.init_containers.is_empty())
@@ -155,13 +156,13 @@ impl System {
         self.runs_args
             && container.words().next().flatten().is_some_and(is_program)
             && container.words().all(|word| word.is_some())
-            && container.image().is_some_and(|image| self.is_official(&Image::parse(image)))
+            && container.named_image().is_some_and(|image| self.is_official(&Image::parse(image)))
     }
 
-    /// Whether a member has roles, and none for which it keeps anything.
-    fn only_passes_on(&self, container: ContainerRef<'_>) -> bool {
-        let entry = self.roles.as_ref().and_then(|name| container.env.iter().rfind(|it| it.name == *name));
-        entry.and_then(|it| it.value.as_deref()).is_some_and(are_idle)
+    /// Whether variables ask for a mode without a folder, or leave a member no role for which it keeps anything.
+    pub(super) fn is_idle_with(&self, variables: &[Variable<'_>]) -> bool {
+        self.roles.as_ref().and_then(|name| value_of(variables, name)).is_some_and(are_idle)
+            || self.without.iter().any(|all| all.split(' ').all(|setting| is_set(variables, setting)))
     }
 
     /// Whether the official image calls its folder after the pod, as nothing gives the server or its host a name.
@@ -204,10 +205,9 @@ impl System {
     }
 }
 
-/// Whether a container has a variable as the list of systems writes it: `NAME=value`.
-pub(super) fn is_set(container: ContainerRef<'_>, variable: &str) -> bool {
-    let Some((name, value)) = variable.split_once('=') else { return false };
-    container.env.iter().any(|it| it.name == name && it.value.as_deref() == Some(value))
+/// Whether a variable is as the list of systems writes it: `NAME=value`.
+pub(super) fn is_set(variables: &[Variable<'_>], setting: &str) -> bool {
+    setting.split_once('=').is_some_and(|(name, value)| value_of(variables, name) == Some(value))
 }
 
 fn are_idle(roles: &str) -> bool {
@@ -227,7 +227,7 @@ static BY_IMAGE: LazyLock<HashMap<&str, usize>> = LazyLock::new(|| {
 const START_SCRIPTS: &[&str] = &["docker-entrypoint.sh", "entrypoint.sh", "run.sh", "start.sh"];
 
 pub(super) fn system_by_image(container: ContainerRef<'_>) -> Option<&'static System> {
-    let image = Image::parse(container.container.image()?);
+    let image = Image::parse(container.container.named_image()?);
     let row = |name: &str| BY_IMAGE.get(name).copied();
     // Who copies images into a registry without folders keeps their maker in the name.
     let name = image.name.strip_prefix("bitnami-").unwrap_or(image.name);
@@ -277,8 +277,6 @@ pub(super) fn system_of(container: ContainerRef<'_>) -> Option<&'static System> 
     let is_other = is_among(&|word| {
         system.without.iter().any(|known| known == word || Some(known.as_str()) == word.split('=').next())
     });
-    let are_set = |known: &String| known.split(' ').all(|variable| is_set(container, variable));
-    let is_other = is_other || system.without.iter().any(are_set) || system.only_passes_on(container);
     // An operator may be called after what it looks after.
     let knows_elections = is_among(&|word| election_by_flag(word).is_some());
     (is_started && !is_other && !knows_elections).then_some(system)
@@ -294,5 +292,15 @@ mod tests {
         let text = include_str!("../../../../data/stores.yaml");
         assert_eq!(SYSTEMS.len(), written_rows(text));
         assert!(SYSTEMS.iter().all(|system| system.source.starts_with("https://")));
+    }
+
+    #[test]
+    fn a_config_map_is_read_that_sets_the_mode_of_a_server() {
+        for system in SYSTEMS.iter() {
+            let modes = system.without.iter().filter(|it| it.contains('=') && !it.starts_with('-'));
+            for setting in modes.chain(&system.copy).chain(&system.roles).chain(&system.apart) {
+                assert!(crate::model::tells_stop_time(setting), "{setting}");
+            }
+        }
     }
 }
