@@ -62,9 +62,10 @@ fn of_service(cluster: &Cluster, service: Of<'_, Service>) -> Option<Finding> {
             .label("taken")
             .help("remove one of the two, or give it another `port` or `protocol`"),
         ServiceRejection::OnlyInside(field, place) => {
+            let each = if field == "nodePort" { " from each port" } else { "" };
             refused(place, &format!("its type `ClusterIP` allows no `{field}`"))
                 .label("for traffic from outside")
-                .help(format!("remove each `{field}`, or write `type: NodePort` if it is to be reached from outside"))
+                .help(format!("remove `{field}`{each}, or write `type: NodePort` if it is to be reached from outside"))
         }
         ServiceRejection::Headless(kind, place) => refused(place, &format!("its type `{kind}` needs an address"))
             .label("no address")

@@ -30,7 +30,8 @@ pub(super) fn apply<'s>(
         _ => return,
     };
     let targets = items(replacement, "targets");
-    if targets.is_empty() {
+    // That `target` is no field is said already.
+    if targets.is_empty() && replacement.get("target").is_none() {
         let problem = refused(replacement.place, "this replacement has no targets");
         return problems.push(help(problem, "write under `targets` what it is to change, or remove it"));
     }

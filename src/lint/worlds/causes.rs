@@ -52,7 +52,9 @@ pub(super) fn tell<'f>(problems: &mut Vec<Problem>, files: &(impl Iterator<Item 
 fn sum_up_missing(problems: &mut Vec<Problem>) {
     let kind = |problem: &Problem| {
         let is_missing = problem.message.starts_with(FINDS_NOTHING) || problem.message.ends_with(NO_KUSTOMIZATION);
-        is_missing.then(|| (problem.span.source, problem.kind, problem.help.clone()))
+        // Help that differs in its paths alone has one cause, too.
+        let way = |help: &str| help.split('`').step_by(2).collect::<String>();
+        is_missing.then(|| (problem.span.source, problem.kind, problem.help.as_deref().map(way)))
     };
     let mut all: BTreeMap<_, usize> = BTreeMap::new();
     problems.iter().filter_map(kind).for_each(|kind| *all.entry(kind).or_default() += 1);
@@ -151,7 +153,7 @@ mod tests {
             kind: ProblemKind::Missing,
             span: Span::new(SourceId(file), line, line + 1),
             message: format!("{FINDS_NOTHING} `{line}.yaml`"),
-            help: Some("correct the path, or remove it".to_owned()),
+            help: Some(format!("write `../{line}.yaml`")),
             related: None,
             repair: None,
         };
