@@ -8,7 +8,7 @@ use foldhash::{HashMap, HashMapExt, HashSet};
 use super::links::Ids;
 use super::select::{Match, matches};
 use crate::model::{Body, Field, Labels, Object, Selector, is_token};
-use crate::source::{Source, SourceId, Sources, to_u32};
+use crate::source::{Source, SourceId, Sources, Span, to_u32};
 
 /// How near two files are.
 #[derive(Copy, Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -41,6 +41,8 @@ pub(in crate::cluster) struct Scope {
     variants: HashSet<u32>,
     /// The files that do.
     alternatives: HashSet<SourceId>,
+    /// Claims and ConfigMaps that other files of a folder define twice: nobody knows which one goes with which variant.
+    ambiguous: HashSet<Span>,
     /// Files that hold a whole application, which the other files of their folder are written for as well.
     whole: HashSet<SourceId>,
 }
@@ -130,6 +132,9 @@ impl Scope {
         let mut scope = Self { folders, ..Self::default() };
         scope.find_whole(objects, incomplete);
         scope.find_variants(objects, incomplete);
+        if !scope.variants.is_empty() {
+            scope.find_ambiguous(objects);
+        }
         scope
     }
 
@@ -199,6 +204,15 @@ impl Scope {
         }
     }
 
+    fn find_ambiguous(&mut self, objects: &[&Object]) {
+        let mut seen = HashMap::default();
+        for object in objects.iter().filter(|it| is_mounted(it) && !self.alternatives.contains(&it.span.source)) {
+            let key =
+                (self.folder(object).map(|folder| folder.id), object.kind.as_str(), object.namespace(), object.name());
+            self.ambiguous.extend(seen.insert(key, object.span).into_iter().flat_map(|other| [other, object.span]));
+        }
+    }
+
     /// Whether an object may belong to whichever is applied of the variants in one folder or the next, `other` among them:
     /// its own file is no alternative to any.
     pub(super) fn is_shared_by(&self, object: &Object, other: &Object) -> bool {
@@ -212,8 +226,9 @@ impl Scope {
     /// them, but only what is in one folder for good is certain to be applied together.
     pub(in crate::cluster) fn distance(&self, a: &Object, b: &Object) -> Distance {
         let serves = |shared: &Object, variant: &Object| {
-            let is_mounted = matches!(shared.body, Body::ConfigMap(_) | Body::Claim(_));
-            (is_mounted || self.share_folder(shared, variant)) && self.is_shared_by(shared, variant)
+            (is_mounted(shared) || self.share_folder(shared, variant))
+                && self.is_shared_by(shared, variant)
+                && !self.ambiguous.contains(&shared.span)
         };
         match self.distance_by_labels(a, b) {
             Distance::Elsewhere if serves(a, b) || serves(b, a) => Distance::Near,
@@ -277,6 +292,11 @@ impl Scope {
     pub(in crate::cluster) fn folder(&self, object: &Object) -> Option<&Folder> {
         self.folders.get(object.span.source.0 as usize)
     }
+}
+
+/// Whether pods get an object by its name.
+fn is_mounted(object: &Object) -> bool {
+    matches!(object.body, Body::ConfigMap(_) | Body::Claim(_))
 }
 
 /// Whether one folder is the other's parent, or both have the same one.
