@@ -85,6 +85,10 @@ fn source<'s>(objects: &mut [Object<'s>], replacement: &Node<'s>) -> Result<Node
         let place = field(source, "fieldPath").map_or(source.place, |path| path.place);
         let problem = refused(place, format!("{} has no field `{path}`", object.title()));
         let problem = Problem { related: Some((object.place(), "it is this one".to_owned())), ..problem };
+        if path == "metadata.namespace" && !object.is_cluster_wide() {
+            let step = "write its namespace in its own file, or move this replacement to the overlay that sets one";
+            return help(problem, step);
+        }
         let inside =
             if object.is_generated() { "; no path leads into one of `files`: use `envs` or `literals`" } else { "" };
         help(problem, format!("correct the path; a key with dots in it needs brackets, as in `data.[db.host]`{inside}"))

@@ -16,7 +16,7 @@ use crate::model::Problem;
 use crate::near::is_slip_of_file;
 use crate::source::SourceId;
 
-/// How many paths of one kustomization that lead nowhere are told one by one.
+/// How many problems of one file with one cause are told one by one.
 const FEW: usize = 3;
 
 /// Among how many folders a misspelled one is looked for.
@@ -29,6 +29,7 @@ type ByFolder<'f> = BTreeMap<&'f str, Vec<&'f str>>;
 pub(super) fn tell<'f>(problems: &mut Vec<Problem>, files: &(impl Iterator<Item = &'f File> + Clone)) {
     sum_up_missing(problems);
     sum_up_old_patches(problems);
+    sum_up_namespaces(problems);
     let by_id = LazyCell::new(|| files.clone().map(|file| (file.id, file)).collect::<HashMap<SourceId, &File>>());
     let by_folder = LazyCell::new(|| {
         let mut by_folder = ByFolder::new();
@@ -56,16 +57,42 @@ fn sum_up_missing(problems: &mut Vec<Problem>) {
         let way = |help: &str| help.split('`').step_by(2).collect::<String>();
         is_missing.then(|| (problem.span.source, problem.kind, problem.help.as_deref().map(way)))
     };
-    let mut all: BTreeMap<_, usize> = BTreeMap::new();
-    problems.iter().filter_map(kind).for_each(|kind| *all.entry(kind).or_default() += 1);
-    all.retain(|_, count| *count > FEW);
-    problems.retain_mut(|problem| {
-        let Some(count) = kind(problem).and_then(|kind| all.get_mut(&kind)) else { return true };
-        let others = std::mem::take(count).saturating_sub(1);
+    sum_up(problems, kind, |problem, others| {
         let what = if problem.message.ends_with(NO_KUSTOMIZATION) { "have none, either" } else { "are missing, too" };
         problem.message.push_str(&format!(", and {others} others that are named here {what}"));
         if let Some(help) = problem.help.as_mut().filter(|help| help.contains("remove")) {
             help.push_str("; so many have rather moved, and a sync that prunes deletes what is no longer named");
+        }
+    });
+}
+
+/// The same for the patches and generators of one file that all miss their objects for want of one namespace.
+fn sum_up_namespaces(problems: &mut Vec<Problem>) {
+    let kind = |problem: &Problem| {
+        let (namespace, rest) = problem.help.as_deref()?.strip_prefix("write `namespace: ")?.split_once('`')?;
+        let is_added = [" under `metadata`", " in this item"].contains(&rest) && problem.repair.is_none();
+        is_added.then(|| (problem.span.source, problem.kind, namespace.to_owned()))
+    };
+    sum_up(problems, kind, |problem, others| {
+        problem.message.push_str(&format!("; {others} other patches or generators here miss theirs alike"));
+        problem.help.iter_mut().for_each(|help| help.push_str(", and in the others, too"));
+    });
+}
+
+/// Keeps the first of many problems of one kind, to which `add` is told the number of the others.
+fn sum_up<K: Ord>(
+    problems: &mut Vec<Problem>,
+    kind: impl Fn(&Problem) -> Option<K>,
+    add: impl Fn(&mut Problem, usize),
+) {
+    let mut all: BTreeMap<K, usize> = BTreeMap::new();
+    problems.iter().filter_map(&kind).for_each(|kind| *all.entry(kind).or_default() += 1);
+    all.retain(|_, count| *count > FEW);
+    problems.retain_mut(|problem| {
+        let Some(count) = kind(problem).and_then(|kind| all.get_mut(&kind)) else { return true };
+        let others = std::mem::take(count).saturating_sub(1);
+        if others > 0 {
+            add(problem, others);
         }
         others > 0
     });
