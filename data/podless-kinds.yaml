@@ -1,10 +1,25 @@
 # Custom kinds for which nobody makes pods.
+- {name: AlertmanagerConfig, source: "https://prometheus-operator.dev/docs/getting-started/design/"}
+- {name: AuthorizationPolicy, source: "https://istio.io/latest/docs/reference/config/security/authorization-policy/"}
+- {name: BackendConfig, source: "https://cloud.google.com/kubernetes-engine/docs/how-to/ingress-configuration"}
 - {name: Certificate, source: "https://cert-manager.io/docs/usage/certificate/"}
 - {name: CiliumNetworkPolicy, source: "https://docs.cilium.io/en/stable/network/kubernetes/policy/"}
+- {name: ClusterIssuer, source: "https://cert-manager.io/docs/concepts/issuer/"}
+- {name: ClusterSecretStore, source: "https://external-secrets.io/latest/api/clustersecretstore/"}
+- {name: DestinationRule, source: "https://istio.io/latest/docs/reference/config/networking/destination-rule/"}
 - {name: ExternalSecret, source: "https://external-secrets.io/latest/api/externalsecret/"}
+- {name: FrontendConfig, source: "https://cloud.google.com/kubernetes-engine/docs/how-to/ingress-configuration"}
+- {name: Issuer, source: "https://cert-manager.io/docs/concepts/issuer/"}
+- {name: ManagedCertificate, source: "https://cloud.google.com/kubernetes-engine/docs/how-to/managed-certs"}
 - {name: Middleware, source: "https://doc.traefik.io/traefik/routing/providers/kubernetes-crd/"}
+- {name: PeerAuthentication, source: "https://istio.io/latest/docs/reference/config/security/peer_authentication/"}
+- {name: PodMonitor, source: "https://prometheus-operator.dev/docs/getting-started/design/"}
 - {name: PrometheusRule, source: "https://prometheus-operator.dev/docs/getting-started/design/"}
 - {name: SealedSecret, source: "https://github.com/bitnami-labs/sealed-secrets"}
 - {name: SecretProviderClass, source: "https://secrets-store-csi-driver.sigs.k8s.io/concepts"}
 - {name: SecretStore, source: "https://external-secrets.io/latest/api/secretstore/"}
+- {name: ServiceEntry, source: "https://istio.io/latest/docs/reference/config/networking/service-entry/"}
 - {name: ServiceMonitor, source: "https://prometheus-operator.dev/docs/getting-started/design/"}
+- {name: TriggerAuthentication, source: "https://keda.sh/docs/latest/concepts/authentication/"}
+- {name: VaultAuth, source: "https://developer.hashicorp.com/vault/docs/deploy/kubernetes/vso/api-reference"}
+- {name: VaultStaticSecret, source: "https://developer.hashicorp.com/vault/docs/deploy/kubernetes/vso/api-reference"}

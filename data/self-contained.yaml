@@ -31,6 +31,7 @@
 - {name: grafana, source: "https://grafana.com/docs/grafana/latest/setup-grafana/set-up-for-high-availability/"}
 - {name: grafana-enterprise, source: "https://grafana.com/docs/grafana/latest/setup-grafana/set-up-for-high-availability/"}
 - {name: grafana-oss, source: "https://grafana.com/docs/grafana/latest/setup-grafana/set-up-for-high-availability/"}
+- {name: guacamole, source: "https://github.com/apache/guacamole-client/blob/30069886578273c4d118f696214fa7f673e89b6e/guacamole/src/main/java/org/apache/guacamole/rest/auth/HashTokenSessionMap.java"}
 - {name: headscale, source: "https://github.com/juanfont/headscale/issues/100"}
 - {name: hedgedoc, source: "https://github.com/hedgedoc/hedgedoc/issues/5524"}
 - {name: jaeger, source: "https://github.com/jaegertracing/jaeger/blob/main/cmd/jaeger/internal/all-in-one.yaml"}

@@ -5,6 +5,7 @@
 
 mod ask;
 mod handles;
+mod nearby;
 mod numbers;
 mod owner;
 mod platform;

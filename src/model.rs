@@ -117,6 +117,11 @@ impl Object {
         self.metadata.name.known().map_or("", |name| name)
     }
 
+    /// Whether it has the kind and the name of another one. In one namespace both are manifests for the same.
+    pub(crate) fn is_called_as(&self, other: &Self) -> bool {
+        self.kind.value == other.kind.value && self.name() == other.name()
+    }
+
     /// The namespace when it is written, and known.
     pub fn namespace(&self) -> Option<&str> {
         self.metadata.namespace.known().map(String::as_str)

@@ -207,8 +207,10 @@ pub(super) fn look(folders: &[PathBuf], withheld: &Withheld, path: &str) -> Beyo
 /// Whether a file may tell a program how long it has to stop.
 fn holds_settings(name: &str) -> bool {
     const ENDINGS: &[&str] =
-        &[".env", ".properties", ".conf", ".conf.py", ".cfg", ".toml", "puma.rb", "Caddyfile", "Corefile"];
-    ENDINGS.iter().any(|ending| name.ends_with(ending))
+        &[".env", ".properties", ".conf", ".conf.py", ".cfg", ".ini", ".toml", "puma.rb", "Caddyfile", "Corefile"];
+    // As in `.env.production` and `env_file`.
+    let is_of_variables = name.trim_start_matches('.').split(['.', '-', '_']).next() == Some("env");
+    is_of_variables || ENDINGS.iter().any(|ending| name.ends_with(ending))
 }
 
 struct Search {

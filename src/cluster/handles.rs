@@ -2,7 +2,6 @@
 
 use std::ops::Deref;
 
-use super::platform::image::Image;
 use crate::finding::Subject;
 use crate::model::{Container, Object, Workload, WorkloadKind};
 use crate::source::Span;
@@ -54,9 +53,9 @@ impl<T> Of<'_, T> {
 }
 
 impl WorkloadRef<'_> {
-    /// Whether it has the kind and the name of another one. In one namespace both are manifests for the same.
+    /// Whether it is another one, or a second manifest for it. Placeholders may stand for different names.
     pub(in crate::cluster) fn is_called_as(&self, other: WorkloadRef<'_>) -> bool {
-        self.object.kind.value == other.object.kind.value && self.object.name() == other.object.name()
+        self.id == other.id || !self.object.name().is_empty() && self.object.is_called_as(other.object)
     }
 
     /// Where to point when a field of `spec` is not written: at `spec`, or at the name.
@@ -149,9 +148,15 @@ impl Deref for ContainerRef<'_> {
 }
 
 impl<'c> ContainerRef<'c> {
+    /// Whether an init container may leave it settings: they share a volume.
+    pub(super) fn is_prepared(self) -> bool {
+        let inits = self.workload.template.iter().flat_map(|template| &template.spec.init_containers);
+        inits.flat_map(|init| &init.mounts).any(|its| self.mounts.iter().any(|own| own.volume == its.volume))
+    }
+
     /// Its image, whatever the version.
     pub(super) fn repository(self) -> Option<&'c str> {
-        Some(Image::parse(self.container.named_image()?).repository)
+        Some(self.container.parsed_image()?.repository)
     }
 
     /// As the subject of a finding.

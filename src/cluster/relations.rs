@@ -158,8 +158,8 @@ impl Relations {
             .filter_map(|candidate| Some((candidate.id, at(objects, candidate.id)?)))
             .filter(|(_, object)| self.scope.is_shared_by(from, object))
             .collect();
-        let one = |a: &Object, b: &Object| a.kind.value == b.kind.value && a.name() == b.name();
-        let all_one = beside.first().is_some_and(|(_, first)| beside.iter().all(|(_, other)| one(first, other)));
+        let all_one =
+            beside.first().is_some_and(|(_, first)| beside.iter().all(|(_, other)| first.is_called_as(other)));
         if all_one { beside.into_iter().map(|(id, _)| id).collect() } else { Vec::new() }
     }
 }

@@ -106,3 +106,41 @@ pub(super) fn interpreter(text: &str) -> Option<(&str, bool)> {
     let exits_on_error = words.any(|word| word.starts_with('-') && word.contains('e'));
     is_shell(path).then(|| (basename(path), exits_on_error))
 }
+
+/// A command without the programs in front that only run it.
+pub(crate) fn unwrapped<'w, 't>(mut words: &'w [&'t str]) -> &'w [&'t str] {
+    while let Some(rest) = wrapped(words).and_then(|at| words.get(at..)) {
+        words = rest;
+    }
+    words
+}
+
+/// The same, also where a shell is given that command and no other: `gunicorn app` of `sh -c "exec gunicorn app"`.
+pub(crate) fn sole_command<'t>(words: &[&'t str]) -> Vec<&'t str> {
+    let words = unwrapped(words);
+    let script = words.split_first().filter(|(name, _)| is_shell(name));
+    let script = script.and_then(|(_, rest)| shell_call(rest, |word| word).script);
+    let is_one = |script: &&str| !script.trim().replace("\\\n", " ").contains([';', '&', '|', '\n', '`', '(', '#']);
+    let Some(script) = script.filter(is_one) else { return words.to_vec() };
+    let inner = script.split_whitespace().filter(|word| *word != "\\").skip_while(|word| word.contains('='));
+    unwrapped(&inner.collect::<Vec<_>>()).to_vec()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::sole_command;
+
+    #[test]
+    fn a_program_is_found_behind_what_only_starts_it() {
+        for words in [
+            &["gunicorn", "app"][..],
+            &["/usr/bin/tini", "--", "gosu", "web", "gunicorn", "app"],
+            &["dumb-init", "sh", "-ec", "LANG=C exec gunicorn \\\n  app\n"],
+        ] {
+            assert_eq!(sole_command(words), ["gunicorn", "app"], "{words:?}");
+        }
+        for words in [&["sh", "-c", "./migrate && gunicorn app"][..], &["sh", "start.sh"], &["tini"], &[]] {
+            assert_eq!(sole_command(words), words);
+        }
+    }
+}

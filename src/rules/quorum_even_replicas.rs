@@ -40,6 +40,10 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
                 finding
                     .because(list, format!("lists the members, without `{added}`"))
                     .help(format!("{advice}, and add `{added}` to the list of members first; a group that runs may have to admit it by a command"))
+            } else if let Some(list) = cluster.hidden_list_of_members(workload) {
+                finding
+                    .because(list, "lists the members")
+                    .help(format!("{advice}, and add the new one to the list of members first, unless that has others"))
             } else if let Some(size) = cluster.size_of_group(workload, members) {
                 finding
                     .because(size, "says how many they are")

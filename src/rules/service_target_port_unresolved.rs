@@ -131,6 +131,11 @@ impl Lost<'_> {
         {
             return finding.help(format!("write `targetPort: {number}`, where `PORT` and a probe say that it listens"));
         }
+        let mut fit = candidates.iter().filter(|it| !cluster.is_for_something_else(service, name, it));
+        let is_clear = candidates.len() > 1 && value.is_some() && !cluster.has_nameless_port(workload, protocol);
+        if let (Some(only), None, true) = (fit.next().and_then(|it| it.name.known()), fit.next(), is_clear) {
+            return finding.help(format!("write `targetPort: {only}` if that is meant, or else the port's number"));
+        }
         finding
             .help(match candidates.iter().filter(has_its_number).find_map(|it| it.name.known()) {
                 Some(own) if is_unfit && service.ports.len() == 1 && cluster.is_inside(service) => format!(

@@ -300,11 +300,11 @@ fn an_overlay_sets_a_stop_time_in_a_file_of_variables() {
     let shop = "apiVersion: apps/v1\nkind: Deployment\nmetadata: {name: tide}\nspec:\n  selector: {matchLabels: {app: tide}}\n  \
                 template:\n    metadata: {labels: {app: tide}}\n    spec:\n      containers:\n        \
                 - {name: tide, image: 'example/tide:1', command: [gunicorn], envFrom: [{configMapRef: {name: tide}}]}\n";
-    let recipe = "resources: [tide.yaml]\nconfigMapGenerator: [{name: tide, envs: [tide.env]}]\n";
-    for (seconds, rule) in [(90, "stop-time-exceeds-grace-period".into()), (10, serde_json::Value::Null)] {
-        let variables = format!("GUNICORN_CMD_ARGS=--graceful-timeout {seconds}\n");
-        let files = [("k8s/kustomization.yaml", recipe), ("k8s/tide.yaml", shop), ("k8s/tide.env", &variables)];
-        assert_eq!(first_finding("stop-time-exceeds-grace-period", &files)["rule"], rule);
+    for (name, seconds) in [("tide.env", 90), (".env.production", 90), ("tide.env", 10)] {
+        let recipe = format!("resources: [tide.yaml]\nconfigMapGenerator: [{{name: tide, envs: [{name}]}}]\n");
+        let (path, variables) = (format!("k8s/{name}"), format!("GUNICORN_CMD_ARGS=--graceful-timeout {seconds}\n"));
+        let files = [("k8s/kustomization.yaml", recipe.as_str()), ("k8s/tide.yaml", shop), (&path, &variables)];
+        assert_eq!(first_finding("stop-time-exceeds-grace-period", &files)["rule"].is_string(), seconds > 30, "{name}");
     }
 }
 

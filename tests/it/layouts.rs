@@ -1,4 +1,4 @@
-//! How objects are spread over the files of a folder brings no error and no warning.
+//! How objects are spread over files and folders brings no error and no warning.
 
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
@@ -51,6 +51,20 @@ fn a_workload_in_a_file_of_its_own_is_selected_with_the_others() {
         let apart = others.remove(last);
         let split = vec![file("all.yaml", &others), file("more.yaml", &[apart])];
         others.iter().any(|it| is_workload(it)).then(|| (vec![file("all.yaml", documents)], split))
+    });
+}
+
+#[test]
+fn folders_by_kinds_hold_one_application() {
+    // A cluster on somebody's own machine is told by the images in a budget's folder.
+    compare(&["pdb-blocks-eviction"], |documents| {
+        let plain = one_each(documents);
+        let sorted = plain.iter().map(|(path, text)| {
+            let kind = text.lines().find_map(|line| line.strip_prefix("kind: "))?.split(' ').next()?;
+            Some((format!("{}/{path}", kind.to_lowercase()), text.clone()))
+        });
+        let sorted = sorted.collect::<Option<Files>>()?;
+        Some((plain, sorted))
     });
 }
 

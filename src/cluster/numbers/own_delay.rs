@@ -9,7 +9,7 @@ use crate::cluster::platform::data::{matches, rows};
 use crate::cluster::platform::habits::ends_gently_by;
 use crate::cluster::platform::image::is_gateway_proxy;
 use crate::cluster::platform::mesh::go_duration;
-use crate::cluster::{Cluster, ContainerRef, Image};
+use crate::cluster::{Cluster, ContainerRef};
 use crate::hook::AfterStop;
 use crate::source::Span;
 
@@ -22,7 +22,7 @@ impl Cluster<'_> {
 
     pub(super) fn works_on(&self, container: ContainerRef<'_>) -> bool {
         let is_told = told_delays(container).any(|(_, time, _)| time.is_none_or(|time| !is_zero(time)));
-        let by_image = container.named_image().map(Image::parse).is_some_and(|image| {
+        let by_image = container.parsed_image().is_some_and(|image| {
             let mut images = OWN_DELAYS.iter().filter_map(|row| row.image.as_deref());
             images.any(|pattern| matches(pattern, image.repository))
         });
@@ -123,7 +123,7 @@ fn told_delays(container: ContainerRef<'_>) -> impl Iterator<Item = (&OwnDelay, 
     let next = words().skip(1).map(|(word, _)| Some(word)).chain([None]);
     let flags = words().zip(next).filter_map(move |((word, place), next)| {
         let flag = word.trim_start_matches('-');
-        let is_other = |name: &str| container.named_image().is_some_and(|image| Image::parse(image).name == name);
+        let is_other = |name: &str| container.image_name() == Some(name);
         let row = OWN_DELAYS.iter().find(|row| row.is_told_by(flag) && !row.but.as_deref().is_some_and(is_other))?;
         let time = word.split_once('=').map(|(_, value)| value).or(next);
         Some((row, time.map(|time| time.trim_matches(['"', '\'', ';'])), place))

@@ -6,7 +6,7 @@ use std::time::Duration;
 use serde::Deserialize;
 
 use crate::cluster::platform::data::{self, QUICK_STARTERS, holds};
-use crate::cluster::platform::image::{Image, stands_aside};
+use crate::cluster::platform::image::stands_aside;
 use crate::cluster::{Cluster, ContainerRef};
 use crate::hook::{self, Handler, Variable};
 use crate::model::{Action, Field, PortRef, Probe};
@@ -57,9 +57,7 @@ impl Cluster<'_> {
 
     /// Whether a container collects metrics or logs beside one that clients reach: a probe of it would take that one away.
     pub fn only_looks_on(&self, container: ContainerRef<'_>) -> bool {
-        let looks_on = |container: ContainerRef<'_>| {
-            container.container.named_image().is_some_and(|image| stands_aside(Image::parse(image).name))
-        };
+        let looks_on = |container: ContainerRef<'_>| container.container.image_name().is_some_and(stands_aside);
         looks_on(container)
             && self.application_behind(container).is_none()
             && self.containers(container.workload).any(|other| !looks_on(other) && self.is_exposed(other))

@@ -6,7 +6,6 @@ use serde::Deserialize;
 
 use self::members::{Member, has_part};
 use super::arithmetic::{Round, quorum_tolerance, resolve};
-use crate::cluster::platform::image::Image;
 use crate::cluster::relations::select::Match;
 use crate::cluster::{Cluster, Limit, Of, WorkloadRef};
 use crate::model::Budget;
@@ -98,6 +97,12 @@ impl Cluster<'_> {
         (named(0).is_some() && named(members).is_none()).then_some(last)
     }
 
+    /// Where a variable lists the members of a group, whose value is in no manifest here.
+    pub fn hidden_list_of_members(&self, workload: WorkloadRef<'_>) -> Option<Span> {
+        let mut variables = self.containers(workload).flat_map(|container| self.written_variables(container));
+        variables.find(|it| it.text.is_none() && LISTS.iter().any(|end| it.name.ends_with(end))).map(|it| it.place)
+    }
+
     /// Where a variable or a flag tells the members of a group how many they are.
     pub fn size_of_group(&self, workload: WorkloadRef<'_>, members: i64) -> Option<Span> {
         const NAMES: &[&str] = &["expect", "replicas", "servers", "size"];
@@ -150,9 +155,7 @@ impl Cluster<'_> {
         let votes = if self.has_members_elsewhere(&member, members) { Match::Unknown } else { votes };
         // An arbiter votes, too.
         let images = |workload: WorkloadRef<'_>| {
-            let images = self
-                .containers(workload)
-                .filter_map(|it| Some(Image::parse(it.container.named_image()?).name.to_owned()));
+            let images = self.containers(workload).filter_map(|it| it.container.image_name().map(str::to_owned));
             images.collect::<Vec<_>>()
         };
         let is_arbiter = |other: WorkloadRef<'_>| {

@@ -138,7 +138,7 @@ impl Cluster<'_> {
 pub(in crate::cluster) fn scaled_by_nodes(object: &Object) -> Option<&str> {
     let Body::Workload(workload) = &object.body else { return None };
     let container = workload.template.as_ref()?.spec.containers.first()?;
-    let target = container.words().flatten().find_map(|word| word.strip_prefix("--target="))?;
+    let target = container.option("--target")?;
     container.named_image()?.contains("proportional-autoscaler").then(|| target.rsplit('/').next())?
 }
 

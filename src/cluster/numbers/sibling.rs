@@ -8,6 +8,7 @@ use crate::cluster::platform::workers::only_fetches;
 use crate::cluster::relations::exposure::probes;
 use crate::cluster::{Cluster, ContainerRef, Feature, WorkloadRef, whole_seconds};
 use crate::hook::StopAction;
+use crate::hook::{Entrypoint, Pid1};
 use crate::model::{ContainerPort, PortRef};
 
 /// A container that stops before another one of its pod.
@@ -77,7 +78,10 @@ impl Cluster<'_> {
         // What is called as its workload is what the pod is there for.
         let only_watches = watches(container.container) && container.name() != container.workload.object.name();
         // Its port is for probes.
-        let is_worker = || self.process_of(container).is_some_and(|it| it.entry.shell.is_none() && it.fetches());
+        let is_worker = || {
+            let is_alone = |entry: &Entrypoint| entry.shell.is_none() || entry.pid1 == Pid1::Exec;
+            self.process_of(container).is_some_and(|it| is_alone(it.entry) && it.fetches())
+        };
         let is_aside = is_sidecar(container.container) || only_watches || is_worker();
         let is_asked = || container.ports.iter().any(is_for_work) || self.is_upstream(container);
         let needed = is_helper || !is_aside && (is_asked() || self.lends_to_siblings(container));

@@ -256,11 +256,15 @@ fn is_about(selector: &Selector, labels: &Labels) -> bool {
 /// Whether a selector differs from the pods' labels in a detail: one label of several, or a part of a value.
 /// One whose values for a label begin with different words is about several applications.
 fn resembles(selector: &Selector, labels: &Labels) -> bool {
+    // A kustomization writes such labels into every selector.
+    const OF_ALL: &[&str] = &["env", "environment", "managed-by", "owner", "part-of", "project", "team"];
     selector.wanted().any(|(key, wanted)| {
         let Some(actual) = labels.value(key) else { return false };
+        if wanted == actual {
+            return !OF_ALL.contains(&key.rsplit('/').next().unwrap_or(key));
+        }
         let mut listed = selector.wanted().filter(|(other, _)| *other == key);
-        wanted == actual
-            || (wanted.starts_with(actual) || actual.starts_with(wanted))
-                && listed.all(|(_, value)| value.split('-').next() == wanted.split('-').next())
+        (wanted.starts_with(actual) || actual.starts_with(wanted))
+            && listed.all(|(_, value)| value.split('-').next() == wanted.split('-').next())
     })
 }

@@ -5,7 +5,7 @@ use crate::cluster::platform::image::{is_sidecar, serves_others, watches};
 use crate::cluster::platform::workers::is_called_a_worker;
 use crate::cluster::relations::exposure::{declares, is_port, probes};
 use crate::cluster::relations::ports::speaks;
-use crate::cluster::{Cluster, ContainerRef, Image, Of};
+use crate::cluster::{Cluster, ContainerRef, Of};
 use crate::model::{Action, ContainerPort, PASSES, PortRef, Service, ServicePort};
 
 /// The names of images that hold a proxy and no application.
@@ -92,9 +92,9 @@ impl ContainerRef<'_> {
         const SERVERS: &[&str] = &["daphne", "gunicorn", "hypercorn", "puma", "uvicorn", "uwsgi"];
         let says = |parts: &[&str]| self.words().flatten().any(|word| parts.iter().any(|part| word.contains(part)));
         let is_fpm = |name: &str| name.split(['-', '/', ':']).any(|word| word == "fpm");
-        match self.words().next() {
+        match self.program() {
             // Workers borrow its image.
-            Some(program) => program.is_some_and(is_fpm) || says(SERVERS) && says(&["unix:", ".sock"]),
+            Some(program) => is_fpm(program) || says(SERVERS) && says(&["unix:", ".sock"]),
             None => {
                 is_fpm(self.name())
                     || self.container.named_image().is_some_and(is_fpm) && !is_called_a_worker(self.name())
@@ -116,7 +116,7 @@ fn looks_like_upstream(container: ContainerRef<'_>, proxy: ContainerRef<'_>) -> 
 }
 
 fn is_proxy(container: ContainerRef<'_>) -> bool {
-    container.container.named_image().is_some_and(|image| PROXIES.contains(&Image::parse(image).name))
+    container.container.image_name().is_some_and(|name| PROXIES.contains(&name))
 }
 
 /// The ports that a text names at the pod's own address; `None` for one that a variable holds.

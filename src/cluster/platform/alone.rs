@@ -298,7 +298,7 @@ pub(in crate::cluster) fn is_manager(container: &Container) -> bool {
 /// Whether a container runs an operator, by its image and its workload: a webhook beside it often has the same image.
 fn is_operator(container: ContainerRef<'_>) -> bool {
     container.workload.object.name().ends_with("operator")
-        && container.named_image().is_some_and(|image| Image::parse(image).name.ends_with("operator"))
+        && container.image_name().is_some_and(|name| name.ends_with("operator"))
 }
 
 /// Where a container runs a `manager` that was made by kubebuilder, whose flag for an election is off by default, and that
@@ -382,11 +382,11 @@ fn state_in(container: ContainerRef<'_>) -> Option<(Span, &'static str)> {
     }
     let mut flags = words().filter(|word| word.starts_with('-')).filter_map(|flag| flag.split('=').next());
     let starts_store =
-        words().next().and_then(|it| it.rsplit('/').next()).is_some_and(|it| SERVERS_OF_DATA.contains(&it));
+        own.program().and_then(|it| it.rsplit('/').next()).is_some_and(|it| SERVERS_OF_DATA.contains(&it));
     if starts_store
         || words().any(|word| word == "namenode")
         || flags.any(names_data)
-        || own.named_image().is_some_and(|image| is_called_database(Image::parse(image).name))
+        || own.image_name().is_some_and(is_called_database)
     {
         return Some((container.title(), OWN_DATA));
     }
@@ -401,7 +401,7 @@ fn state_in(container: ContainerRef<'_>) -> Option<(Span, &'static str)> {
 /// Whether a container takes the requests for another server.
 pub(super) fn is_in_front(container: &Container) -> bool {
     // `gateway-db` is the database of one.
-    let last = container.named_image().and_then(|image| Image::parse(image).name.rsplit('-').next());
+    let last = container.image_name().and_then(|name| name.rsplit('-').next());
     is_sidecar(container) || last.is_some_and(|last| IN_FRONT.iter().any(|word| last.contains(word)))
 }
 

@@ -1,6 +1,6 @@
 //! Plugins of the pods' network.
 
-use crate::cluster::{Cluster, ContainerRef, Image, WorkloadRef};
+use crate::cluster::{Cluster, ContainerRef, WorkloadRef};
 use crate::model::{Storage, Volume};
 
 impl Cluster<'_> {
@@ -8,8 +8,7 @@ impl Cluster<'_> {
     /// `/opt/cni/bin`, `/etc/cni/net.d`.
     pub fn is_network_plugin(&self, workload: WorkloadRef<'_>) -> bool {
         let says = |name: &str| name.split(['/', '-']).any(|word| word == "cni");
-        let by_image =
-            |container: ContainerRef<'_>| container.named_image().is_some_and(|image| says(Image::parse(image).name));
+        let by_image = |container: ContainerRef<'_>| container.image_name().is_some_and(says);
         let by_folder = |volume: &Volume| matches!(&volume.storage, Storage::HostPath(path) if says(path));
         workload.is_per_node()
             && (self.containers(workload).any(by_image)

@@ -2,7 +2,7 @@
 
 use super::image::{is_watcher, stands_aside};
 use super::workers::fetches_work;
-use crate::cluster::{Cluster, ContainerRef, Image};
+use crate::cluster::{Cluster, ContainerRef};
 use crate::hook;
 use crate::model::{Action, Container, Field};
 
@@ -191,6 +191,6 @@ pub(in crate::cluster) fn is_server(container: &Container, process: &str) -> boo
 fn is_there_for(container: &Container, program: &str) -> bool {
     let words: Vec<&str> = container.words().flatten().collect();
     let command = hook::entrypoint(&words).command;
-    let image = container.named_image().map_or("", |image| Image::parse(image).name);
+    let image = container.image_name().unwrap_or("");
     [container.name(), image, command.first().map_or("", String::as_str)].iter().any(|name| name.contains(program))
 }

@@ -1,6 +1,5 @@
 //! Containers that do nothing but stay: somebody opens a shell in them, and nobody misses them.
 
-use super::image::Image;
 use crate::cluster::{Cluster, ContainerRef, WorkloadRef};
 use crate::model::{Action, Container};
 
@@ -77,7 +76,7 @@ fn waits(container: &Container) -> bool {
             // Source: kubernetes `test/images/agnhost/Dockerfile`. The documentation's `dnsutils` is one.
             // `startup-script` runs a script once for each node.
             let waiting = ["pause", "pause-amd64", "agnhost", "startup-script"];
-            container.named_image().is_some_and(|image| waiting.contains(&Image::parse(image).name))
+            container.image_name().is_some_and(|name| waiting.contains(&name))
         }
         Some(words) => (only_waiting(&words) || waits_in_the_end(&words)) && !answers(container),
         None => false,

@@ -22,6 +22,18 @@ pub struct Image<'a> {
     pub digest: Option<&'a str>,
 }
 
+impl Container {
+    /// Its image, if that tells what runs.
+    pub(in crate::cluster) fn parsed_image(&self) -> Option<Image<'_>> {
+        self.named_image().map(Image::parse)
+    }
+
+    /// The last part of that image's repository.
+    pub(in crate::cluster) fn image_name(&self) -> Option<&str> {
+        self.parsed_image().map(|image| image.name)
+    }
+}
+
 impl<'a> Image<'a> {
     /// Takes a reference apart.
     pub fn parse(reference: &'a str) -> Self {
@@ -192,8 +204,7 @@ impl Role {
 
 /// The name of a container's image, which often stands for its program, and then the words of its command and its script.
 pub(super) fn name_and_words(container: &Container) -> impl Iterator<Item = &str> {
-    let name = container.named_image().map(|image| Image::parse(image).name);
-    name.into_iter().chain(container.words().flatten().flat_map(str::split_whitespace))
+    container.image_name().into_iter().chain(container.words().flatten().flat_map(str::split_whitespace))
 }
 
 /// A name, and the words with which it begins and ends.
@@ -204,7 +215,7 @@ fn ends(name: &str) -> impl Iterator<Item = &str> {
 
 /// Whether a container, by its name or its image, is known to look after another one.
 pub(in crate::cluster) fn is_sidecar(container: &Container) -> bool {
-    let image = container.named_image().map(Image::parse);
+    let image = container.parsed_image();
     let exports = |text: &str| text.ends_with("-exporter") || text.ends_with("_exporter");
     exports(container.name())
         || image.is_some_and(|image| exports(image.name))
@@ -213,7 +224,7 @@ pub(in crate::cluster) fn is_sidecar(container: &Container) -> bool {
 
 /// Whether a container is a known proxy through which the others of its pod talk.
 pub(in crate::cluster) fn is_proxy(container: &Container) -> bool {
-    Role::is_listed(|role| role == Role::Proxy, container, container.named_image().map(Image::parse).as_ref())
+    Role::is_listed(|role| role == Role::Proxy, container, container.parsed_image().as_ref())
 }
 
 /// Whether a program is known to look after others, by its name.
@@ -231,7 +242,7 @@ const CARRIERS: &[&str] = &["agent", "collector", "forwarder", "router", "scrape
 /// Whether a container beside others only watches them, by the last words of its name or its image's, so that nobody
 /// waits for it.
 pub(in crate::cluster) fn watches(container: &Container) -> bool {
-    let image = container.named_image().map_or("", |image| Image::parse(image).name);
+    let image = container.image_name().unwrap_or("");
     [container.name(), image].into_iter().any(is_watcher)
 }
 
@@ -246,13 +257,13 @@ pub(super) fn is_watcher(name: &str) -> bool {
 
 /// Whether a container is known to need none of the others of its pod: it watches them, or they talk through it.
 pub(in crate::cluster) fn only_follows(container: &Container) -> bool {
-    let image = container.named_image().map(Image::parse);
+    let image = container.parsed_image();
     !is_gateway_proxy(container) && Role::is_listed(|role| role != Role::Upstream, container, image.as_ref())
 }
 
 /// Whether the others of the pod need a container, by its name or its image: known proxies and upstreams.
 pub(in crate::cluster) fn serves_others(container: &Container) -> bool {
-    let image = container.named_image().map(Image::parse);
+    let image = container.parsed_image();
     let fpm = image.is_some_and(|image| image.name == "php" && image.tag.is_some_and(|tag| tag.contains("fpm")));
     !watches(container) && (fpm || Role::is_listed(|role| role != Role::Aside, container, image.as_ref()))
 }
@@ -260,7 +271,7 @@ pub(in crate::cluster) fn serves_others(container: &Container) -> bool {
 /// Whether a container is Istio's proxy: on the stop signal its agent lets Envoy serve on while it drains, 5 s by default.
 /// Source: istio `pkg/envoy/agent.go`, and `terminationDrainDuration` in istio/api `mesh/v1alpha1/proxy.proto`.
 pub(in crate::cluster) fn is_gateway_proxy(container: &Container) -> bool {
-    let image = container.named_image().map_or("", |image| Image::parse(image).name);
+    let image = container.image_name().unwrap_or("");
     container.name() == "istio-proxy" && matches!(image, "proxyv2" | "auto" | "pilot-agent")
 }
 

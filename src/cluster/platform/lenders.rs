@@ -1,6 +1,6 @@
 //! Containers that the others of their pod need though they declare no port: for a way to other servers, or for their files.
 
-use super::image::{Image, name_and_words};
+use super::image::name_and_words;
 use crate::cluster::{Cluster, ContainerRef};
 use crate::model::{Container, Propagation};
 
@@ -34,7 +34,7 @@ fn leads_outside(container: &Container) -> bool {
         let address = ["tcp:", "tcp4:", "tcp-connect:", "openssl:"].iter().find_map(|kind| word.strip_prefix(kind));
         address.is_some_and(|address| !address.starts_with("localhost") && !address.starts_with("127."))
     };
-    container.named_image().is_some_and(|image| Image::parse(image).name == "gluetun")
+    container.image_name() == Some("gluetun")
         || behind("ssh").chain(behind("autossh")).any(forwards_locally)
         || behind("socat").any(dials_out)
         || behind("ghostunnel").any(|word| word == "client")

@@ -129,7 +129,7 @@ impl Cluster<'_> {
             let words = call.words.iter().flat_map(|word| word.split_whitespace());
             words.map(|word| word.rsplit('/').next().unwrap_or(word)).any(&is_meant)
         };
-        container.named_image().is_some_and(|image| is_meant(Image::parse(image).name))
+        container.image_name().is_some_and(&is_meant)
             || self.own_recipe(container).is_some_and(|(_, recipe)| {
                 let is_as_below = recipe.entrypoint.is_none() && recipe.command.as_ref().is_none_or(starts);
                 is_as_below && is_meant(Image::parse(&recipe.base).name)

@@ -9,7 +9,7 @@ use super::own_image::has_dash;
 use super::workers::starts_fetcher;
 use crate::cluster::{Cluster, ContainerRef, Image};
 use crate::hook::{self, Entrypoint, File, Frame, Pid1};
-use crate::model::{EnvVar, Field, Spanned};
+use crate::model::{Container, EnvVar, Field, Spanned};
 use crate::repair::Repair;
 use crate::source::Span;
 
@@ -420,6 +420,23 @@ pub(super) fn words(container: ContainerRef<'_>) -> Option<Vec<&str>> {
     container.container.words().collect()
 }
 
+impl Container {
+    /// The program that it is told to start, behind an init or a shell that does nothing else. It is empty where it is only
+    /// known later.
+    pub(in crate::cluster) fn program(&self) -> Option<&str> {
+        let words: Vec<&str> = self.words().map(Option::unwrap_or_default).collect();
+        hook::sole_command(&words).first().copied()
+    }
+
+    /// What follows one of its options: `--name=value`, or `--name value`.
+    pub(in crate::cluster) fn option(&self, name: &str) -> Option<&str> {
+        let mut words = self.words();
+        let joined =
+            words.find_map(|word| word?.strip_prefix(name).filter(|it| it.is_empty() || it.starts_with('=')))?;
+        joined.strip_prefix('=').or_else(|| words.next()?)
+    }
+}
+
 /// The one of `command` and `args` that says what runs: `args` behind `[sh, -c]`, or behind a program's name alone.
 fn program_in(container: ContainerRef<'_>) -> Option<&Spanned<Vec<Field<String>>>> {
     let command = container.container.command.as_ref()?;
@@ -447,7 +464,9 @@ fn has_busybox(image: &str) -> bool {
         || ["eclipse-mosquitto", "netshoot"].contains(&image.name)
 }
 
-/// Whether an image is one of Red Hat's, whose `sh` is bash.
+/// Whether an image is one of Red Hat's, whose `sh` is bash, or built upon one as Confluent's are from version 6 on.
+/// Source: confluentinc/common-docker `base/Dockerfile.ubi8`.
 fn is_of_red_hat(image: &str) -> bool {
     ["registry.access.redhat.com/", "registry.redhat.io/"].iter().any(|registry| image.starts_with(registry))
+        || image.contains("confluentinc/cp-") && Image::parse(image).version().first().is_none_or(|major| *major >= 6)
 }

@@ -210,8 +210,10 @@ fn usual_program(path: &str) -> Option<&str> {
 
 /// A container that is itself started by a shell has one, whatever its image is called.
 fn runs_one_itself(container: &Container) -> bool {
-    let own = container.command.as_ref().and_then(|command| command.first()?.known());
-    own.is_some_and(|own| PROGRAMS.contains(&own.rsplit('/').next().unwrap_or(own)))
+    let command = container.command.iter().flat_map(|command| &command.value);
+    let words: Vec<&str> = command.map_while(Field::known).map(String::as_str).collect();
+    let mut own = words.first().into_iter().chain(crate::hook::unwrapped(&words).first());
+    own.any(|own| PROGRAMS.contains(&own.rsplit('/').next().unwrap_or(own)))
 }
 
 /// Whether what a Dockerfile builds upon lacks a program. In a manifest, `scratch` only holds the place of an image.

@@ -5,8 +5,8 @@ mod systems;
 
 use self::folders::{has_settings, made_of_others, named_folders};
 use self::systems::{System, is_set, system_by_image, system_of};
-use super::image::{Image, is_sidecar};
-use super::mounted::value_of;
+use super::image::is_sidecar;
+use super::mounted::{Variable, value_of};
 use crate::cluster::{Cluster, ContainerRef, WorkloadRef};
 use crate::model::{Action, Field, Storage, Volume};
 use crate::source::Span;
@@ -94,7 +94,7 @@ impl Store<'_> {
             let entry = container.container.env.iter().rfind(|entry| entry.name == name)?;
             entry.value.as_deref().or_else(|| made_of_others(entry))
         };
-        let usual = || system.home(&Image::parse(container.named_image()?)).filter(|_| !has_settings(container));
+        let usual = || system.home(&container.parsed_image()?).filter(|_| !has_settings(container));
         named_folders(container, system, written)
             .pop()
             .or_else(usual)
@@ -159,8 +159,12 @@ impl Cluster<'_> {
             return None;
         }
         self.containers(workload).chain(self.native_sidecars(workload)).find_map(|container| {
-            let system = system_of(container).filter(|system| !self.has_idle_roles(container, system))?;
-            let data = match self.data_of(container, system) {
+            let system = system_of(container)?;
+            let variables = self.written_variables(container);
+            if self.has_idle_roles(container, system, &variables) {
+                return None;
+            }
+            let data = match self.data_of(container, system, &variables) {
                 Data::Missed(_) if self.hides_its_folder(container, system) => Data::Unknown,
                 data => data,
             };
@@ -175,13 +179,12 @@ impl Cluster<'_> {
     }
 
     /// Whether a member has no role for which it keeps anything: by its variables, or else by its file.
-    fn has_idle_roles(&self, container: ContainerRef<'_>, system: &System) -> bool {
+    fn has_idle_roles(&self, container: ContainerRef<'_>, system: &System, variables: &[Variable<'_>]) -> bool {
         let is_own = |path: &str| system.servers.iter().any(|server| path.ends_with(&format!("/{server}.yml")));
-        let variables = self.written_variables(container);
         let is_untold = |roles: &String| variables.iter().all(|it| it.name != *roles && it.name != "node.data");
         let by_file =
             || self.mounted_files(container).iter().any(|it| is_own(&it.path) && system.is_idle_by(&it.text.value));
-        system.is_idle_with(&variables) || system.roles.as_ref().is_some_and(is_untold) && by_file()
+        system.is_idle_with(variables) || system.roles.as_ref().is_some_and(is_untold) && by_file()
     }
 
     /// Whether a workload is a Vault or a SurrealDB that is told to write nothing down.
@@ -190,7 +193,7 @@ impl Cluster<'_> {
         self.containers(workload).any(|container| {
             let mut words = container.container.words().flatten().flat_map(str::split_whitespace);
             let path = || value_of(&self.written_variables(container), "SURREAL_PATH");
-            match container.named_image().map(|image| Image::parse(image).name) {
+            match container.image_name() {
                 Some("openbao" | "vault") => words.any(|word| word == "-dev"),
                 Some("surrealdb") => words.chain(path()).any(|word| word == "memory"),
                 _ => false,

@@ -67,7 +67,7 @@ impl Cluster<'_> {
     /// Whether a probe connects to a port that only the leader opens. Source: cloudnative-pg/plugin-barman-cloud#419.
     fn listens_as_leader(&self, container: ContainerRef<'_>, probe: &Probe) -> bool {
         matches!(probe.action.as_ref().map(|action| &action.value), Some(Action::TcpSocket { .. }))
-            && container.named_image().is_some_and(|image| Image::parse(image).name == "plugin-barman-cloud")
+            && container.image_name() == Some("plugin-barman-cloud")
             && self.elects_leader(container.workload)
     }
 
@@ -80,7 +80,7 @@ impl Cluster<'_> {
                 command.first().and_then(Field::known).is_some_and(|it| it == "chkmqready")
             }
             Some(Action::TcpSocket { .. }) => {
-                container.named_image().is_some_and(|image| Image::parse(image).name.starts_with("activemq"))
+                container.image_name().is_some_and(|name| name.starts_with("activemq"))
                     && (self.template_of(container.workload).is_some_and(|it| !it.spec.claims.is_empty())
                         || self.written_variables(container).iter().any(|it| it.name.contains("JDBC")))
             }

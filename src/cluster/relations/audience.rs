@@ -92,11 +92,10 @@ impl Of<'_, Service> {
     /// Whether its name or its ports say that only the members of a group use it to find one another.
     pub fn serves_peers(&self) -> bool {
         let of_peers = |name: &str| has_word(name, PEERS) || has_word(name, PERHAPS_PEERS);
-        let mut ports = self.ports.iter().map(|port| port.name.known());
+        let is_of_peers = |port: &ServicePort| port.name.known().is_some_and(|it| of_peers(it) || it == "hazelcast");
         of_peers(self.object.name())
             || !self.is_headless() && self.is_called_headless()
-            || !self.ports.is_empty()
-                && ports.all(|name| name.is_some_and(|name| of_peers(name) || name == "hazelcast"))
+            || self.ports.iter().any(is_of_peers) && self.ports.iter().all(|it| is_of_peers(it) || it.is_for_insiders())
     }
 
     pub(super) fn is_called_headless(&self) -> bool {
@@ -189,7 +188,12 @@ impl Service {
 
     /// Whether all its traffic is UDP, which knows no connections to drain.
     pub fn is_udp(&self) -> bool {
-        !self.ports.is_empty()
-            && self.ports.iter().all(|port| port.protocol.known().is_some_and(|protocol| protocol == "UDP"))
+        let is_udp = |port: &ServicePort| port.protocol.known().is_some_and(|protocol| protocol == "UDP");
+        let mut traffic = self.traffic_ports().peekable();
+        if traffic.peek().is_some() {
+            traffic.all(is_udp)
+        } else {
+            !self.ports.is_empty() && self.ports.iter().all(is_udp)
+        }
     }
 }

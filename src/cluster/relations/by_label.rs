@@ -10,7 +10,7 @@ use super::select::is_written_alike;
 use super::{Candidate, Relations, at, best, workload_of};
 use crate::cluster::platform::flagger::primary_label;
 use crate::join::{Join, by_parts};
-use crate::model::{Body, Labels, Object, Selector};
+use crate::model::{Body, Labels, Object, Selector, WorkloadKind};
 use crate::source::SourceId;
 
 /// Up to so many workloads with the labels that a selector asks for may be parts of one application.
@@ -120,14 +120,7 @@ impl Relations {
             let near = near.iter().filter(|candidate| candidate.certain);
             near.filter(|candidate| candidate.agreement == Agreement::Same).map(|candidate| candidate.id).collect()
         } else if near.iter().any(|candidate| candidate.certain) {
-            // A canary or a worker in a file of its own is one more beside the pods of this file.
-            let leans_on_others = |candidate: &&Candidate| {
-                let file = at(objects, candidate.id).map(|other| other.span.source);
-                candidate.certain
-                    && (candidate.distance, candidate.agreement) == (Distance::Folder, Agreement::Same)
-                    && file.is_some_and(|file| is_few && !with_own.contains(&(file, of_service)))
-            };
-            best(&near, object).into_iter().chain(near.iter().filter(leans_on_others).map(|it| it.id)).collect()
+            nearest_pods(objects, &near, object, |file| is_few && !with_own.contains(&(file, of_service)))
         } else {
             let related = |found: &&Fit| {
                 at(objects, found.id).is_some_and(|other| {
@@ -150,6 +143,27 @@ impl Relations {
         known.insert(question, Arc::clone(&answer));
         Chosen { id, of_service, answer, is_new: true }
     }
+}
+
+/// The best candidates of a selector, and those that run beside them. `leans` knows the files without such a selector.
+fn nearest_pods(objects: &[&Object], near: &[Candidate], from: &Object, leans: impl Fn(SourceId) -> bool) -> Vec<u32> {
+    let mut chosen = best(near, from);
+    let is_passing = |id: &u32| {
+        let kind = at(objects, *id).and_then(workload_of).map(|it| it.kind);
+        matches!(kind, Some(WorkloadKind::Pod | WorkloadKind::Job | WorkloadKind::CronJob))
+    };
+    // A Job that agrees better about the namespace is no copy of the Deployment beside it.
+    let only_pass = chosen.iter().all(is_passing);
+    let least = near.iter().filter(|it| it.certain).map(|it| it.distance).min();
+    let is_beside = |candidate: &&Candidate| {
+        // A canary or a worker in a file of its own is one more beside the pods of this file.
+        let is_one_more = (candidate.distance, candidate.agreement) == (Distance::Folder, Agreement::Same)
+            && at(objects, candidate.id).is_some_and(|other| leans(other.span.source));
+        candidate.certain
+            && (is_one_more || only_pass && Some(candidate.distance) == least && !is_passing(&candidate.id))
+    };
+    chosen.extend(near.iter().filter(is_beside).map(|it| it.id));
+    chosen
 }
 
 /// Takes the only workload in the file or else the folder of a Service that has the same placeholders for its own: one

@@ -92,7 +92,7 @@ pub(in crate::cluster) fn images_to_fill_in<'o>(objects: impl Iterator<Item = &'
 impl Cluster<'_> {
     /// Whether somebody has yet to say where the image of a container is, be it for another environment.
     pub(super) fn has_image_to_fill_in(&self, container: ContainerRef<'_>) -> bool {
-        let image = container.container.named_image().map(Image::parse);
+        let image = container.container.parsed_image();
         image.is_some_and(|image| image.is_to_fill_in() || self.owner.images_to_fill_in.contains(image.repository))
     }
 
@@ -109,8 +109,8 @@ impl Cluster<'_> {
     /// Source: ingress-nginx `deploy/static/provider/kind/deploy.yaml`.
     pub fn is_about_local_ingress(&self, finding: &Finding) -> bool {
         let workload = finding.subject.object().and_then(|id| self.workload(id));
-        let mut words = workload.into_iter().flat_map(|it| self.containers(it)).flat_map(|it| it.container.words());
-        words.any(|word| word == Some("--publish-status-address=localhost"))
+        let mut containers = workload.into_iter().flat_map(|it| self.containers(it));
+        containers.any(|it| it.option("--publish-status-address") == Some("localhost"))
     }
 
     /// Whether a finding is about a budget in a cluster on the machine of whoever applies it: the images of its pods are in no
@@ -120,9 +120,8 @@ impl Cluster<'_> {
         if self.is_of_production(budget.object) || self.live_object_at(finding.span).is_some() {
             return false;
         }
-        let is_from_localhost = |container: ContainerRef<'_>| {
-            container.named_image().is_some_and(|image| Image::parse(image).is_from_localhost())
-        };
+        let is_from_localhost =
+            |container: ContainerRef<'_>| container.parsed_image().is_some_and(|image| image.is_from_localhost());
         // In what is used, a pipeline often puts another name in the place of `shop:latest`.
         let is_trial = self.purpose_of(budget.object) != Purpose::Use;
         let is_local = |container: ContainerRef<'_>| {

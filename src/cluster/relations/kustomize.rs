@@ -232,7 +232,7 @@ impl<'o> Kustomizations<'o> {
 /// Whether an object that belongs to a kustomization changes how many pods there are, by this workload or autoscaler of a
 /// base.
 pub(super) fn rescales(above: &Object, object: &Object) -> bool {
-    let is_same = || above.kind.value == object.kind.value && above.name() == object.name();
+    let is_same = || above.is_called_as(object);
     let is_workload = matches!(object.body, Body::Workload(_));
     let written = if let Body::Workload(workload) = &object.body { workload.replicas.known() } else { None };
     let is_other = |count: Option<&i64>| count.is_none() || count != written;

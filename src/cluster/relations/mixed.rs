@@ -95,7 +95,7 @@ impl Cluster<'_> {
                 workloads.iter().find(|workload| job && workload.is_long_running())
             })?;
             // Two variants of one workload are never there together.
-            let variants = workload.object.name() == rightful.object.name() && workload.kind == rightful.kind;
+            let variants = workload.object.is_called_as(rightful.object);
             // Neither declares the port then, and the same program listens on the same ones.
             let runs_the_same = || {
                 let first = self.main_container(*workload).zip(self.main_container(*rightful));

@@ -100,7 +100,7 @@ fn purpose(name: &str) -> Option<usize> {
 /// Whether a container asks the CSI driver beside it whether it is well, for the driver's own probe.
 /// Source: kubernetes-csi/livenessprobe `README.md`.
 fn asks_driver(container: &Container) -> bool {
-    container.named_image().is_some_and(|image| Image::parse(image).name == "livenessprobe")
+    container.image_name() == Some("livenessprobe")
 }
 
 /// The port on which it answers; `None` where that is only known later.

@@ -149,11 +149,14 @@ fn telling(folders: &str) -> impl Iterator<Item = &str> {
     })
 }
 
-/// Whether a folder is called after manifests that others have replaced. `old-site` may well run.
+/// Whether a folder is called after manifests that others have replaced. `old-site` and `api-legacy` may well run.
 fn is_old(folder: &str) -> bool {
     let is_for_any = |rest: &str| OF_VARIANTS.contains(&rest) || ["yaml", "yamls", "configs", "files"].contains(&rest);
+    let is_past = |word: &str| ["legacy", "old"].contains(&word);
     folder.ends_with("-old")
-        || folder.split_once(['-', '_']).is_some_and(|(first, rest)| first == "old" && is_for_any(rest))
+        || folder
+            .split_once(['-', '_'])
+            .is_some_and(|(a, b)| is_past(a) && is_for_any(b) || is_for_any(a) && is_past(b))
 }
 
 /// Whether a folder is called after what `--dry-run` has printed.

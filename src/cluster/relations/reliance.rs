@@ -428,7 +428,7 @@ fn scales(autoscaler: &Of<'_, Autoscaler>) -> bool {
 
 /// Whether a container asks people who they are before it lets them see a console: `--upstream=http://prometheus:9090`.
 fn asks_for_console(container: &Container) -> bool {
-    let is_proxy = container.named_image().is_some_and(|image| Image::parse(image).name == "oauth2-proxy");
+    let is_proxy = container.image_name() == Some("oauth2-proxy");
     let upstreams =
         container.words().flatten().filter_map(|word| word.trim_start_matches('-').strip_prefix("upstream="));
     let mut hosts = upstreams.filter_map(|url| url.split_once("://")?.1.split(['.', ':', '/']).next()).peekable();

@@ -85,6 +85,11 @@ impl ByFolder {
         all
     }
 
+    /// Whether a folder has none of them.
+    pub(in crate::cluster) fn lacks(&self, folder: &Folder) -> bool {
+        self.inside.binary_search_by_key(&folder.id, |(id, _)| *id).is_err()
+    }
+
     /// What is in a folder or near it, perhaps more, in the order of the numbers.
     pub(in crate::cluster) fn near(&self, folder: &Folder) -> Vec<u32> {
         let mut near: Vec<u32> = self.near_in_any_order(folder).collect();

@@ -4,6 +4,7 @@ use foldhash::{HashMap, HashSet};
 
 use super::exposure::declared;
 use super::select::{Match, matches};
+use crate::cluster::numbers::sibling::is_for_work;
 use crate::cluster::platform::workers::{is_called_a_worker, only_fetches};
 use crate::cluster::{Cluster, ContainerRef, Of, WorkloadRef};
 use crate::model::{Body, Object, PortRef, Selector, Service, ServiceMonitor, ServicePort};
@@ -66,7 +67,10 @@ impl Cluster<'_> {
     /// Whether a port is the 443 beside a port 80 that works, of a Service with no client in sight: TLS ends in front of it.
     pub fn is_spare_for_tls(&self, service: Of<'_, Service>, port: &ServicePort) -> bool {
         let is_plain = |it: &ServicePort| it.port.known() == Some(&80);
-        let has_one_port = |it| self.containers(it).map(|container| container.ports.len()).sum::<usize>() == 1;
+        let has_one_port = |it| {
+            let ports = || self.containers(it).flat_map(|container| &container.container.ports);
+            ports().count() == 1 || ports().filter(|port| is_for_work(port)).count() == 1
+        };
         port.port.known() == Some(&443)
             && service.ports.iter().any(is_plain)
             && !self.unresolved_ports(service).any(|(it, _)| is_plain(it))
@@ -188,7 +192,7 @@ impl ContainerRef<'_> {
 
 /// Whether a Service or a port, by its name, is there for whoever collects metrics: `redis-exporter`.
 fn is_for_metrics(service: &str) -> bool {
-    let name = service.strip_suffix("-service").or_else(|| service.strip_suffix("-svc")).unwrap_or(service);
+    let name = ["-headless", "-service", "-svc"].iter().find_map(|end| service.strip_suffix(end)).unwrap_or(service);
     name == "metrics" || name.ends_with("-metrics") || name.ends_with("-exporter")
 }
 

@@ -63,7 +63,7 @@ impl Cluster<'_> {
                     || container.env.iter().filter_map(|variable| variable.value.as_deref()).any(is_to_fill_in)
                     || container.words().flatten().any(|word| is_to_fill_in(word.rsplit('=').next().unwrap_or(word)))
                     || self.has_image_to_fill_in(container)
-                    || container.container.named_image().map(Image::parse).is_some_and(|image| {
+                    || container.container.parsed_image().is_some_and(|image| {
                         image.is_local()
                             || is_demo(&image)
                             || is_alone && is_welcome_page(container.container, &image) && !is_told_to_stop(container)

@@ -137,7 +137,7 @@ impl Cluster<'_> {
     /// The workloads that such an autoscaler may mean. `is_open` says that the name of its target is not known.
     fn perhaps_scaled_by(&self, scaler: &Object, is_open: bool) -> Vec<u32> {
         let mut beside = self.worth_comparing(scaler, std::iter::empty());
-        beside.retain(|it| it.is_replicated() && self.are_side_by_side(it.object, scaler));
+        beside.retain(|it| it.is_replicated() && self.may_go_with(scaler, it.object));
         let is_only = scaler.name().is_empty() && beside.len() == 1;
         let is_meant = |name: &str| name.is_empty() || is_open && (is_only || scaler.name().starts_with(name));
         beside.iter().filter(|it| is_meant(it.object.name())).map(|it| it.id).collect()

@@ -190,8 +190,6 @@ impl Cluster<'_> {
 
     /// Whether a workload's selector may match pods of others near by. Not of its own variants, which take its place.
     pub(super) fn selects_others(&self, workload: WorkloadRef<'_>, selector: &Selector) -> bool {
-        let own =
-            |other: &WorkloadRef<'_>| other.kind == workload.kind && other.object.name() == workload.object.name();
-        self.neighbours_selected(workload.object, selector).any(|(other, ..)| !own(&other))
+        self.neighbours_selected(workload.object, selector).any(|(other, ..)| !other.is_called_as(workload))
     }
 }

@@ -136,7 +136,7 @@ impl Cluster<'_> {
     /// Whether a probe succeeds long before a container answers: it looks for a process, or only connects.
     pub fn passes_early(&self, container: ContainerRef<'_>, probe: &Probe) -> bool {
         // A script, or what waits for a database, may start the program late.
-        let is_first = |name: &str| container.words().flatten().next().is_none_or(|first| first.ends_with(name));
+        let is_first = |name: &str| container.program().is_none_or(|first| first.ends_with(name));
         match probe.action.as_ref().map(|action| &action.value) {
             Some(Action::TcpSocket { .. }) => {
                 self.accepts_early(container).is_some_and(|who| who.starts_with("gunicorn")) && is_first("gunicorn")

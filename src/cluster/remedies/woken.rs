@@ -108,8 +108,7 @@ impl Cluster<'_> {
 
     /// An autoscaler that works on a workload today, and that another one would not replace.
     pub fn rival_over(&self, workload: WorkloadRef<'_>, other: &Object) -> Option<Of<'_, Autoscaler>> {
-        let is_same = |it: &Object| it.name() == other.name() && it.kind.value == other.kind.value;
-        self.autoscalers_of(workload).find(|it| !is_same(it.object) && self.decides(*it))
+        self.autoscalers_of(workload).find(|it| !it.object.is_called_as(other) && self.decides(*it))
     }
 
     /// What to mind where an object that is refused today would block drains, take pods away, or add one where one may run.

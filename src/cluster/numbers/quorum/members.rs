@@ -112,7 +112,7 @@ impl Cluster<'_> {
     }
 
     fn member<'c>(&'c self, container: ContainerRef<'c>) -> Option<Member<'c>> {
-        let (reference, workload) = (Image::parse(container.named_image()?), container.workload);
+        let (reference, workload) = (container.parsed_image()?, container.workload);
         let image = reference.name;
         // Some build images of their own; a StatefulSet or its container is then named after what it runs.
         let own = if workload.is_stateful() { [container.name(), workload.object.name()] } else { [image; 2] };
@@ -151,14 +151,13 @@ impl Member<'_> {
             image.is_official(image.name) || image.repository.rsplit('/').nth(1).is_some_and(|it| MAKERS.contains(&it))
         };
         let is_for_peers = |name: &str| system.peers.iter().any(|part| name.contains(part));
-        let Some(spec) = container.workload.template.as_ref().map(|template| &template.spec) else { return false };
         !system.peers.is_empty()
-            && container.named_image().map(Image::parse).is_some_and(is_published)
+            && container.parsed_image().is_some_and(is_published)
             && container.words().next().is_none()
             && !container.env_from
             && !container.env.iter().any(|entry| is_for_peers(&entry.name))
             && container.lifecycle.as_ref().is_none_or(|lifecycle| lifecycle.post_start.is_none())
-            && spec.init_containers.is_empty()
+            && !container.is_prepared()
             && !container.mounts_files()
             && !(container.workload.is_stateful() && container.env.is_empty())
     }

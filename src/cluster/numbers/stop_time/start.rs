@@ -4,8 +4,8 @@ use std::borrow::Cow;
 
 use super::programs::Program;
 use crate::cluster::platform::mounted::Variable;
-use crate::cluster::{Cluster, ContainerRef, Image, Process};
-use crate::hook::Pid1;
+use crate::cluster::{Cluster, ContainerRef, Process};
+use crate::hook::{Pid1, unwrapped};
 use crate::model::Container;
 use crate::source::Span;
 
@@ -61,7 +61,7 @@ impl<'c> Start<'c> {
             .process_of(container)
             .filter(|it| it.entry.pid1 == Pid1::Exec && it.entry.file.as_ref().is_some_and(has_one_end));
         let container = container.container;
-        let image = container.named_image().map(|image| Image::parse(image).name);
+        let image = container.image_name();
         let mut start = Self { container, variables, words: Vec::new(), image, runtime: None };
         for item in
             container.command.iter().chain(&container.args).flat_map(|list| &list.value).take(read_items(container))
@@ -205,13 +205,15 @@ impl<'c> Start<'c> {
 
 /// How many items of `command` and `args` count. Those behind the script of `sh -c` only do if the script asks for them.
 fn read_items(container: &Container) -> usize {
-    let mut words = container.words().map(Option::unwrap_or_default);
+    let all: Vec<&str> = container.words().map(Option::unwrap_or_default).collect();
+    let own = unwrapped(&all);
+    let mut words = own.iter().copied();
     let is_shell = words.next().is_some_and(|first| ["ash", "bash", "dash", "sh"].contains(&last_part(first)));
     let has_script = is_shell && words.next().is_some_and(|flags| flags.starts_with('-') && flags.ends_with('c'));
     let asks =
         |rest: &str| rest.trim_start_matches('{').starts_with(|it: char| it.is_ascii_digit() || "@*".contains(it));
     let is_whole = |script: &str| !script.starts_with('-') && !script.split('$').skip(1).any(asks);
-    if has_script && words.next().is_some_and(is_whole) { 3 } else { usize::MAX }
+    if has_script && words.next().is_some_and(is_whole) { all.len() - own.len() + 3 } else { usize::MAX }
 }
 
 /// The words of a command behind one of some names, which may be of two words.

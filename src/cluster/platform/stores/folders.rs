@@ -31,14 +31,18 @@ impl Cluster<'_> {
             })
     }
 
-    pub(super) fn data_of<'c>(&'c self, container: ContainerRef<'c>, system: &'static System) -> Data<'c> {
+    pub(super) fn data_of<'c>(
+        &'c self,
+        container: ContainerRef<'c>,
+        system: &'static System,
+        variables: &[Variable<'c>],
+    ) -> Data<'c> {
         let volumes = self.template_of(container.workload).map_or(&[][..], |template| &template.spec.volumes);
-        let variables = self.written_variables(container);
-        let named = named_folders(container, system, |name| value_of(&variables, name));
+        let named = named_folders(container, system, |name| value_of(variables, name));
         let usual = system.folders.iter().map(String::as_str).filter(|_| named.is_empty());
         let folders = || named.iter().copied().chain(usual.clone());
         let volume_of = |name: &String| volumes.iter().find(|volume| volume.name.known() == Some(name));
-        let image = container.container.named_image().map(Image::parse).filter(|_| named.is_empty());
+        let image = container.container.parsed_image().filter(|_| named.is_empty());
         let home_beside = |path: &str| image.and_then(|image| system.home_beside(&image, path));
         let mut mounts = container.container.mounts.iter().filter(|mount| {
             // Configuration is often mounted into the same folder.
@@ -119,7 +123,7 @@ impl Cluster<'_> {
             Storage::Files => Data::Unknown,
             // A variable may be the pod's name.
             _ if below.contains('$') || names_by_variable(container, &mount.path) => Data::Unknown,
-            _ if system.apart.iter().any(|name| asks_for_several(container, &variables, name)) => Data::Own,
+            _ if system.apart.iter().any(|name| asks_for_several(container, variables, name)) => Data::Own,
             _ if system.is_named_by_variable(container) => Data::Unknown,
             _ if (official.is_some() || workload.is_stateful()) && system.goes_by_pod(container) => {
                 let may_be_told = has_settings(container) || container.env_from;

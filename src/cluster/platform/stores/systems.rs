@@ -9,7 +9,7 @@ use super::folders::{has_settings, is_within, made_of_others, may_hold_data};
 use crate::cluster::ContainerRef;
 use crate::cluster::platform::alone::{election_by_flag, is_in_front};
 use crate::cluster::platform::data;
-use crate::cluster::platform::image::Image;
+use crate::cluster::platform::image::{Image, watches};
 use crate::cluster::platform::mounted::{Variable, value_of};
 use crate::model::Storage;
 
@@ -115,10 +115,11 @@ impl System {
     pub(super) fn is_solitary(&self, container: ContainerRef<'_>) -> bool {
         let spec = container.workload.template.as_ref().map(|template| &template.spec);
         self.solitary
-            && container.named_image().is_some_and(|image| self.is_official(&Image::parse(image)))
+            && container.parsed_image().is_some_and(|image| self.is_official(&image))
             && container.words().next().is_none()
             && !has_settings(container)
-            && spec.is_some_and(|spec| spec.containers.len() == 1 && spec.init_containers.is_empty())
+            && !container.is_prepared()
+            && spec.is_some_and(|spec| spec.containers.iter().all(|it| it.span == container.span || watches(it)))
     }
 
     /// Whether a file of settings leaves a member no role for which it keeps anything.
@@ -156,7 +157,7 @@ impl System {
         self.runs_args
             && container.words().next().flatten().is_some_and(is_program)
             && container.words().all(|word| word.is_some())
-            && container.named_image().is_some_and(|image| self.is_official(&Image::parse(image)))
+            && container.parsed_image().is_some_and(|image| self.is_official(&image))
     }
 
     /// Whether variables ask for a mode without a folder, or leave a member no role for which it keeps anything.
@@ -227,7 +228,7 @@ static BY_IMAGE: LazyLock<HashMap<&str, usize>> = LazyLock::new(|| {
 const START_SCRIPTS: &[&str] = &["docker-entrypoint.sh", "entrypoint.sh", "run.sh", "start.sh"];
 
 pub(super) fn system_by_image(container: ContainerRef<'_>) -> Option<&'static System> {
-    let image = Image::parse(container.container.named_image()?);
+    let image = container.container.parsed_image()?;
     let row = |name: &str| BY_IMAGE.get(name).copied();
     // Who copies images into a registry without folders keeps their maker in the name.
     let name = image.name.strip_prefix("bitnami-").unwrap_or(image.name);

@@ -108,6 +108,11 @@ pub(super) const OF_TRIALS: &[&str] = &[
     "qa",
     "uat",
     "acceptance",
+    "desarrollo",
+    "desenvolvimento",
+    "hml",
+    "homolog",
+    "homologacao",
     "example",
     "examples",
     "doc",
@@ -206,7 +211,7 @@ pub(super) const APPLICATIONS: &[&str] = &["course", "courses", "docs", "labs", 
 pub(super) const IN_APPLICATIONS: &[&str] = &["archive", "workshop"];
 
 /// What environments for users are called.
-pub(super) const FOR_USERS: &[&str] = &["prod", "production", "prd", "live"];
+pub(super) const FOR_USERS: &[&str] = &["prod", "production", "prd", "live", "producao", "produccion"];
 
 /// Folders that environments have in common.
 pub(super) const SHARED: &[&str] = &["base", "bases", "common", "shared", "default", "components"];
