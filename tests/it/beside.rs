@@ -300,11 +300,12 @@ fn an_overlay_sets_a_stop_time_in_a_file_of_variables() {
     let shop = "apiVersion: apps/v1\nkind: Deployment\nmetadata: {name: tide}\nspec:\n  selector: {matchLabels: {app: tide}}\n  \
                 template:\n    metadata: {labels: {app: tide}}\n    spec:\n      containers:\n        \
                 - {name: tide, image: 'example/tide:1', command: [gunicorn], envFrom: [{configMapRef: {name: tide}}]}\n";
-    for (name, seconds) in [("tide.env", 90), (".env.production", 90), ("tide.env", 10)] {
+    let (found, none) = (serde_json::Value::from("stop-time-exceeds-grace-period"), serde_json::Value::Null);
+    for (name, seconds, rule) in [("tide.env", 90, &found), (".env.production", 90, &found), ("tide.env", 10, &none)] {
         let recipe = format!("resources: [tide.yaml]\nconfigMapGenerator: [{{name: tide, envs: [{name}]}}]\n");
         let (path, variables) = (format!("k8s/{name}"), format!("GUNICORN_CMD_ARGS=--graceful-timeout {seconds}\n"));
         let files = [("k8s/kustomization.yaml", recipe.as_str()), ("k8s/tide.yaml", shop), (&path, &variables)];
-        assert_eq!(first_finding("stop-time-exceeds-grace-period", &files)["rule"].is_string(), seconds > 30, "{name}");
+        assert_eq!(first_finding("stop-time-exceeds-grace-period", &files)["rule"], *rule, "{name}");
     }
 }
 

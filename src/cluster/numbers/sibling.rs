@@ -7,8 +7,7 @@ use crate::cluster::platform::image::{is_gateway_proxy, is_sidecar, only_follows
 use crate::cluster::platform::workers::only_fetches;
 use crate::cluster::relations::exposure::probes;
 use crate::cluster::{Cluster, ContainerRef, Feature, WorkloadRef, whole_seconds};
-use crate::hook::StopAction;
-use crate::hook::{Entrypoint, Pid1};
+use crate::hook::{Entrypoint, Pid1, StopAction};
 use crate::model::{ContainerPort, PortRef};
 
 /// A container that stops before another one of its pod.

@@ -203,7 +203,7 @@ impl Cluster<'_> {
         self.containers(workload).any(|it| {
             // Programs have some of them built in.
             let ports = it.ports.iter().filter_map(|port| port.name.known().map(String::as_str));
-            let image = it.named_image().filter(|_| !is_in_front(it.container)).map(|image| Image::parse(image).name);
+            let image = it.image_name().filter(|_| !is_in_front(it.container));
             image.into_iter().chain(ports).any(|name| GROUPS.contains(&name))
                 || image.is_some_and(|name| name.starts_with("keycloak-"))
                     && it.words().any(|word| word == Some("start"))

@@ -5,7 +5,6 @@ use std::sync::LazyLock;
 use serde::Deserialize;
 
 use super::data;
-use super::image::Image;
 use crate::cluster::{Cluster, ContainerRef, Of, WorkloadRef};
 use crate::model::{Action, Field, Probe, Service};
 
@@ -30,7 +29,7 @@ impl Cluster<'_> {
 
     /// Whether somebody may have to unlock each new pod of a workload.
     pub fn may_start_locked(&self, workload: WorkloadRef<'_>) -> bool {
-        let mut images = self.containers(workload).filter_map(|it| it.container.named_image()).map(Image::parse);
+        let mut images = self.containers(workload).filter_map(|it| it.container.parsed_image());
         images.any(|image| REACHED_UNREADY.iter().any(|row| row.name == image.name))
     }
 

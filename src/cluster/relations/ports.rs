@@ -3,7 +3,6 @@
 use super::exposure::{is_port, probes};
 use crate::cluster::numbers::probing::is_other_protocol;
 use crate::cluster::platform::data::{INJECTED_PORTS, holds};
-use crate::cluster::platform::image::Image;
 use crate::cluster::{Cluster, ContainerRef, Distance, Feature, Of, WorkloadRef};
 use crate::model::{
     Action, Container, ContainerPort, Field, Hook, Label, PortRef, Probe, Service, ServicePort, WorkloadKind,
@@ -116,7 +115,7 @@ fn driver_port(asker: &Container) -> Option<i64> {
 
 /// Whether a container is one of those that CSI itself puts beside drivers.
 fn is_of_csi(container: &Container) -> bool {
-    let image = container.named_image().map_or("", |image| Image::parse(image).last(2));
+    let image = container.parsed_image().map_or("", |image| image.last(2));
     ["sig-storage/csi-", "k8scsi/csi-"].iter().any(|start| image.starts_with(start))
 }
 
