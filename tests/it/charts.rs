@@ -640,7 +640,7 @@ fn the_full_report_says_where_helm_refuses_a_chart() {
     let Some((project, write)) = begin_chart("web") else { return };
     write("web/templates/web.yaml", &served("  replicas: {{ .Values.scale.pods }}\n"));
     let said = String::from_utf8(print(project.path(), &["--isolated", "--output-format", "full"])).unwrap();
-    assert!(said.contains("web/templates/web.yaml:10: the chart lacks something: <.Values.scale.pods>"), "{said}");
+    assert!(said.contains("web/templates/web.yaml:10: the chart lacks something: a value for `scale.pods`"), "{said}");
 }
 
 /// Makes a packed dependency of the chart in `source`.

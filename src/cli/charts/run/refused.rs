@@ -138,8 +138,22 @@ impl Run<'_> {
             let start = text.split_inclusive('\n').take(line.saturating_sub(1)).map(str::len).sum::<usize>();
             Some(Span::new(*self.ids.get(&file)?, to_u32(start), to_u32(start)))
         });
-        (place, words.to_owned())
+        (place, cause(words))
     }
+}
+
+/// What a template lacks, from the end of Helm's way through all that it includes.
+fn cause(words: &str) -> String {
+    let last = words.rfind("\" at <").and_then(|at| words.get(at + "\" at ".len()..)).unwrap_or(words);
+    let value = || {
+        let (path, _) = last.strip_prefix('<')?.split_once(">: nil pointer evaluating")?;
+        Some(format!("a value for `{}`", path.trim_start_matches('$').strip_prefix(".Values.")?))
+    };
+    let definition = || {
+        let (name, _) = last.split_once("no template \"")?.1.split_once('"')?;
+        Some(format!("the definition `{name}`, which may be in a dependency that is not downloaded"))
+    };
+    value().or_else(definition).unwrap_or_else(|| last.to_owned())
 }
 
 /// Whether the first line of a text is a comment with something for Helm in it.
@@ -186,7 +200,20 @@ fn placed(said: &str) -> Option<(&str, usize, &str)> {
 
 #[cfg(test)]
 mod tests {
-    use super::placed;
+    use super::{cause, placed};
+
+    #[test]
+    fn only_the_last_cause_is_told() {
+        let way = r#"<include "env" .>: error calling include: q/templates/_env.tpl:9:2: executing "env" at "#;
+        for (last, told) in [
+            ("<$.Values.db.host>: nil pointer evaluating interface {}.host", "a value for `db.host`"),
+            ("<$db.host>: nil pointer evaluating interface {}.host", "<$db.host>: nil pointer"),
+            (r#"<include "a" .>: error calling include: template: no template "a" associated"#, "the definition `a`"),
+        ] {
+            assert!(cause(last).starts_with(told), "{last}");
+            assert_eq!(cause(&format!("{way}{last}")), cause(last));
+        }
+    }
 
     #[test]
     fn helm_names_the_place_of_an_error() {
