@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::variants::{self, agreed, differs_in_numbers, is_one};
 use super::{ASK_FOR_BUDGET, nulls};
+use crate::cluster::is_for_users;
 use crate::finding::Label;
 use crate::lint::Project;
 use crate::lint::worlds::Worlds;
@@ -38,6 +39,7 @@ impl Project<'_> {
         let printed = diagnostics.iter().filter(|it| it.built.is_some() && templates.contains(&it.finding.span.source));
         let printed: BTreeSet<_> = printed.map(|it| (begin(it), it.rule.id)).collect();
         diagnostics.retain(|it| it.built.is_some() || !printed.contains(&(begin(it), it.rule.id)));
+        put_production_first(diagnostics);
         let mut merged: Vec<Diagnostic> = Vec::with_capacity(diagnostics.len());
         let mut in_others: BTreeMap<usize, Vec<(String, String)>> = BTreeMap::new();
         let mut alike_at: BTreeMap<usize, BTreeSet<String>> = BTreeMap::new();
@@ -186,6 +188,14 @@ impl Project<'_> {
             sought.entry(end(*place)).or_default().insert(*patch);
         }
         sought
+    }
+}
+
+/// Of the overlays with one finding the first gives it its names and numbers, and those of production matter most.
+fn put_production_first(diagnostics: &mut [Diagnostic]) {
+    let is_other = |built: &Built| !built.is_chart && !built.roots.iter().any(|root| is_for_users(&root.name));
+    for here in diagnostics.chunk_by_mut(|a, b| (a.finding.span, a.rule.id) == (b.finding.span, b.rule.id)) {
+        here.sort_by_cached_key(|diagnostic| diagnostic.built.as_deref().is_some_and(is_other));
     }
 }
 
