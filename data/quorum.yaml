@@ -14,6 +14,7 @@
 #   default   whether a member votes that does not have the setting
 #   files     ends of paths: where one of them is mounted, the setting may be in there, and nobody knows
 # without     none of these may be among the words: other programs of the image, and modes that do not vote
+# unless      none of these may be in its variables or mounted files, without white space
 # names       parts of a workload's or container's name that mark members which do not vote
 # group       settings that name the group: other workloads with the same name in them are a part of it
 # peers       parts of the names of variables by which published images learn of other members, unless a file or a command tells
@@ -58,6 +59,7 @@
   inline:
     variables: [VAULT_LOCAL_CONFIG, BAO_LOCAL_CONFIG]
     says: ['"raft"', 'storageraft{']
+  unless: ['storage"consul"', '"storage":{"consul"']
   source: https://developer.hashicorp.com/vault/docs/internals/integrated-storage
 
 - name: CockroachDB

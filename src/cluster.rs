@@ -92,7 +92,7 @@ pub(crate) use signs::Sign;
 use crate::finding::Subject;
 use crate::hook::Hook;
 use crate::join::{Join, both, in_turn};
-use crate::model::{ArgoSync, Body, Object, Problem};
+use crate::model::{ArgoSync, Body, Container, Object, Problem};
 use crate::policy::{Thresholds, Version};
 use crate::source::{SourceId, Sources, Span, to_u32};
 use ask::{a_namespace, budget, route, service};
@@ -490,6 +490,7 @@ impl Cluster<'_> {
         let Subject::Container(id, index) = subject else { return None };
         let workload = self.workload(id)?;
         let mut containers = self.containers(workload).chain(self.native_sidecars(workload));
-        containers.find(|container| container.index == index).map(|container| container.name().to_owned())
+        // Baselines know one without a name by an empty one.
+        containers.find(|it| it.index == index).map(|it| it.name().replace(Container::UNNAMED, ""))
     }
 }

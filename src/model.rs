@@ -26,6 +26,7 @@ mod served;
 mod service;
 mod sole;
 mod spelling;
+mod variables;
 mod webhook;
 mod workload;
 
@@ -65,6 +66,7 @@ pub use service::{
 pub(crate) use service::{names_file_system, never_attaches};
 pub(crate) use sole::{forbids_more, recreates_for_one};
 pub(crate) use spelling::{HARMLESS, LASTING, typing_mistakes};
+pub(crate) use variables::expand;
 pub use webhook::{Webhook, WebhookRule};
 pub use workload::{BlueGreen, Canary, Misplaced, Rolling, Strategy, Workload, WorkloadKind};
 

@@ -51,10 +51,10 @@ impl Cluster<'_> {
         self.with_enough_grace(self.let_wait(repair, container, delay)?, container, delay)
     }
 
-    /// Whether it costs something that an old pod stays longer: all have to be gone before an update goes on, or the new one
+    /// Whether it may cost something that an old pod stays longer: all have to be gone before an update goes on, or the new one
     /// has its files meanwhile, or does its work.
     pub fn minds_a_slow_stop(&self, workload: WorkloadRef<'_>) -> bool {
-        self.suffers_from_delay(workload) || self.overlaps_at_work(workload)
+        self.suffers_from_delay(workload) || self.overlaps_at_work(workload) || workload.strategy.kind.is_unknown()
     }
 
     /// Whether that may be an outage: the gap of each update gets longer, or the new pod finds its files locked.

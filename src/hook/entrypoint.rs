@@ -13,7 +13,7 @@ use super::describe::{simple_commands, words};
 use super::script::{Command, Connector, Item, List, Pipeline, Simple};
 use super::shell;
 use super::signals::{self, Told};
-use super::wrappers::{basename, interpreter, is_shell, shell_call, wrapped};
+use super::wrappers::{basename, interpreter, is_shell, shell_call, unwrapped, wrapped};
 
 const MOST_STEPS: u32 = 5_000;
 
@@ -81,7 +81,7 @@ pub fn entrypoint(argv: &[&str]) -> Entrypoint {
 /// The same where some script files are known, by their path.
 pub fn entrypoint_in<'a>(argv: &[&str], file: &dyn Fn(&str) -> Option<File<'a>>) -> Entrypoint {
     let (has_init, init, argv) = behind_init(argv);
-    let argv = unwrap(argv);
+    let argv = unwrapped(argv);
     let program = |pid1, words: &[&str]| Entrypoint {
         pid1: if has_init { Pid1::Init } else { pid1 },
         init: init.map(str::to_owned),
@@ -137,7 +137,7 @@ pub fn entrypoint_in<'a>(argv: &[&str], file: &dyn Fn(&str) -> Option<File<'a>>)
             };
         }
     }
-    let command = unwrap(&texts);
+    let command = unwrapped(&texts);
     let wrappers = tail.words.iter().take(texts.len() - command.len()).cloned().collect();
     let handles_signals = told != Told::Nothing;
     let in_passing = if let Told::InPassing(command) = told { Some(command) } else { None };
@@ -191,14 +191,6 @@ fn behind_init<'w, 's>(argv: &'w [&'s str]) -> (bool, Option<&'s str>, &'w [&'s 
     let tells_one =
         if name == "dumb-init" { has('c') || options().any(|word| *word == "--single-child") } else { !has('g') };
     (true, tells_one.then_some(name), argv.get(skip..).unwrap_or_default())
-}
-
-fn unwrap<'w, 's>(argv: &'w [&'s str]) -> &'w [&'s str] {
-    let mut rest = argv;
-    while let Some(skip) = wrapped(rest) {
-        rest = rest.get(skip..).unwrap_or_default();
-    }
-    rest
 }
 
 /// How a script ends.

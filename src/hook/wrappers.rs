@@ -119,11 +119,28 @@ pub(crate) fn unwrapped<'w, 't>(mut words: &'w [&'t str]) -> &'w [&'t str] {
 pub(crate) fn sole_command<'t>(words: &[&'t str]) -> Vec<&'t str> {
     let words = unwrapped(words);
     let script = words.split_first().filter(|(name, _)| is_shell(name));
-    let script = script.and_then(|(_, rest)| shell_call(rest, |word| word).script);
+    let script = script.and_then(|(_, rest)| shell_call(rest, |word| word).script).map(without_preamble);
     let is_one = |script: &&str| !script.trim().replace("\\\n", " ").contains([';', '&', '|', '\n', '`', '(', '#']);
     let Some(script) = script.filter(is_one) else { return words.to_vec() };
     let inner = script.split_whitespace().filter(|word| *word != "\\").skip_while(|word| word.contains('='));
     unwrapped(&inner.collect::<Vec<_>>()).to_vec()
+}
+
+/// A script from its first command on that is no comment, and does not only set options of the shell.
+pub(crate) fn without_preamble(mut script: &str) -> &str {
+    loop {
+        script = script.trim_start();
+        let only_sets = |(first, _): &(&str, &str)| {
+            first.starts_with("set -") && !first.contains("--") && !first.contains(['&', '|', '$', '`', '#'])
+        };
+        let split = if script.starts_with('#') {
+            script.split_once('\n')
+        } else {
+            script.split_once([';', '\n']).filter(only_sets)
+        };
+        let Some((_, rest)) = split else { return script };
+        script = rest;
+    }
 }
 
 #[cfg(test)]
@@ -135,6 +152,7 @@ mod tests {
         for words in [
             &["gunicorn", "app"][..],
             &["/usr/bin/tini", "--", "gosu", "web", "gunicorn", "app"],
+            &["bash", "-c", "# Starts it; no more.\nset -euo pipefail; exec gunicorn app"],
             &["dumb-init", "sh", "-ec", "LANG=C exec gunicorn \\\n  app\n"],
         ] {
             assert_eq!(sole_command(words), ["gunicorn", "app"], "{words:?}");

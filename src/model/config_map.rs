@@ -70,6 +70,7 @@ const WORDS: &[&str] = &[
     "nats.conf",
     "nats-server.conf",
     "retry_join",
+    "storage \"consul\"",
     "server.2=",
     "ZOO_SERVERS",
     "ZOOKEEPER_SERVERS",

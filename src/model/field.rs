@@ -92,6 +92,13 @@ impl<T> Field<T> {
     }
 }
 
+impl<T: Default + PartialEq> Field<T> {
+    /// Nothing in place of `""` or 0: where its Go type is no pointer, the API server cannot tell these apart.
+    pub(super) fn unless_empty(self) -> Self {
+        if self.known() == Some(&T::default()) { Self::Absent } else { self }
+    }
+}
+
 impl<T: Copy> Field<T> {
     /// The value; `default` when nothing is written; `None` when it is only known later.
     pub fn or(&self, default: T) -> Option<T> {

@@ -3,7 +3,7 @@
 use super::config_map::ConfigVolume;
 use super::field::{Field, Labels, Spanned};
 use super::probe::{Hook, Probe};
-use super::selector::Selector;
+use super::selector::{Expression, Operator, Selector};
 use crate::source::Span;
 
 /// A pod template: `spec.template`, or a Pod itself.
@@ -49,9 +49,9 @@ pub struct PodSpec {
     /// `nodeSelector`
     pub node_selector: Labels,
     /// Terms of `affinity.nodeAffinity.requiredDuringSchedulingIgnoredDuringExecution`, each a list of requirements.
-    pub node_terms: Vec<Vec<super::selector::Expression>>,
+    pub node_terms: Vec<Vec<Expression>>,
     /// Terms of `affinity.nodeAffinity.preferredDuringSchedulingIgnoredDuringExecution`, with their weights.
-    pub node_wishes: Vec<(i64, Vec<super::selector::Expression>)>,
+    pub node_wishes: Vec<(i64, Vec<Expression>)>,
     /// `affinity.podAffinity` and `affinity.podAntiAffinity`
     pub affinity: Affinity,
     /// `topologySpreadConstraints`
@@ -82,6 +82,15 @@ pub struct PodSpec {
     pub tolerations: Vec<Toleration>,
     /// What the pod asks for as a whole, by `resources`.
     pub requests: Vec<Request>,
+}
+
+impl PodSpec {
+    /// The labels that it asks of its node, by `nodeSelector` or by a required affinity.
+    pub(crate) fn node_keys(&self) -> impl Iterator<Item = &String> {
+        let asks = |it: &&Expression| matches!(it.operator.known(), Some(Operator::In | Operator::Exists));
+        let asked = self.node_terms.iter().flatten().filter(asks).filter_map(|it| it.key.known());
+        self.node_selector.entries.iter().map(|label| &label.key).chain(asked)
+    }
 }
 
 /// One of `tolerations`. What is left out, or only known later, is empty.
@@ -189,6 +198,14 @@ pub struct Volume {
     pub rivals: Option<Box<[Spanned<String>; 2]>>,
 }
 
+impl Volume {
+    /// Whether it is what every node has alike, and no pod writes to: its time zone, or the certificates that it trusts.
+    pub(crate) fn is_on_every_node(&self) -> bool {
+        const PATHS: &[&str] = &["/etc/localtime", "/etc/ssl", "/etc/timezone", "/usr/share/zoneinfo"];
+        matches!(&self.storage, Storage::HostPath(path) if PATHS.iter().any(|start| path.starts_with(start)))
+    }
+}
+
 /// What is behind a volume.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Storage {
@@ -209,11 +226,11 @@ pub enum Storage {
 /// One of `volumeMounts`.
 #[derive(Clone, Debug)]
 pub struct Mount {
-    /// `mountPath`
+    /// `mountPath`; empty: only known later.
     pub path: String,
     /// `name`, of the volume
     pub volume: Option<String>,
-    /// `subPath`: this file or folder of the volume alone.
+    /// `subPath`: this file or folder of the volume alone, with its placeholders.
     pub sub_path: Option<String>,
     /// `readOnly`
     pub read_only: bool,
@@ -247,9 +264,9 @@ pub struct Container {
     pub image: Field<String>,
     /// What stands there if it is not known: `ghcr.io/example/shop:${COMMIT}`.
     pub image_pattern: Option<Box<str>>,
-    /// `command`
+    /// `command`, with what `env` has for `$(NAME)` in the values of options.
     pub command: Option<Spanned<Vec<Field<String>>>>,
-    /// `args`
+    /// `args`, likewise.
     pub args: Option<Spanned<Vec<Field<String>>>>,
     /// `workingDir`
     pub working_dir: Option<Box<str>>,
@@ -275,7 +292,7 @@ pub struct Container {
     pub pull_policy: Field<String>,
     /// ConfigMaps whose entries are variables: `envFrom`.
     pub config_env: Vec<String>,
-    /// `volumeMounts` with a known path
+    /// `volumeMounts`
     pub mounts: Vec<Mount>,
     /// The volumes that it names in `volumeMounts` and `volumeDevices`.
     pub volumes: Vec<Spanned<String>>,
@@ -294,6 +311,9 @@ pub struct Container {
 }
 
 impl Container {
+    /// What messages call one that has neither a name nor an image to be called after.
+    pub(crate) const UNNAMED: &str = "<unnamed>";
+
     /// The name, or what stands for it.
     pub fn name(&self) -> &str {
         self.name.known().map(String::as_str).or(self.called.as_deref()).unwrap_or("")

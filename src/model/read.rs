@@ -347,7 +347,7 @@ fn metadata(object: &Fields<'_, '_>, names: &'static Mapping) -> Metadata {
         block: Some(fields.place()),
         name: if fields.get("generateName").is_some() { fields.filled("name") } else { fields.text("name") },
         generate_name: fields.text("generateName"),
-        namespace: fields.text("namespace"),
+        namespace: fields.filled("namespace"),
         owned: !fields.items("ownerReferences").is_empty() || CONTROLLERS.iter().any(|key| labels.get(key).is_some()),
         vendored: labels.get("helm.sh/chart").is_some(),
         live: live(object, &fields).map(Box::new),

@@ -34,6 +34,19 @@ impl Selector {
         self.labels.entries.is_empty() && self.expressions.is_empty() && !self.labels.incomplete
     }
 
+    /// The keys of which it asks for a value, by `matchLabels` or by `In`, also where that is only known later.
+    pub fn keys(&self) -> impl Iterator<Item = &str> {
+        let lists = self.expressions.iter().filter(|expression| expression.operator.known() == Some(&Operator::In));
+        let plain = self.labels.entries.iter().map(|label| &label.key);
+        plain.chain(lists.filter_map(|expression| expression.key.known())).map(String::as_str)
+    }
+
+    /// The one value that it asks of a label, by `matchLabels` or by `In`.
+    pub fn value(&self, key: &str) -> Option<&str> {
+        let mut values = self.wanted().filter(|(own, _)| *own == key).map(|(_, value)| value);
+        values.next().filter(|first| values.all(|other| other == *first))
+    }
+
     /// Keys and values that it asks for: those of `matchLabels`, and of each `In`.
     pub fn wanted(&self) -> impl Iterator<Item = (&str, &str)> {
         let plain = self.labels.entries.iter().filter_map(|label| Some((label.key.as_str(), label.value.known()?)));

@@ -142,7 +142,7 @@ pub struct Rolling {
 impl Rolling {
     /// `maxUnavailable: 0`, where it is written: no pod may be missing during an update.
     pub fn keeps_all(&self) -> Option<&Spanned<Amount>> {
-        self.max_unavailable.set().filter(|amount| amount.value == Amount::Count(0))
+        self.max_unavailable.set().filter(|amount| matches!(amount.value, Amount::Count(0) | Amount::Percent(0)))
     }
 }
 

@@ -1,5 +1,6 @@
 use crate::cluster::{Cluster, Topology, WorkloadRef};
 use crate::finding::{Finding, Severity};
+use crate::model::Selector;
 use crate::model::Term;
 use crate::words::count;
 
@@ -42,13 +43,11 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         .because(strategy, format!("{} more, 0 fewer during an update", numbers.surge))
         .help(cluster.apart_advice(workload, numbers.replicas))
         .about(workload.subject());
-        let mut labels = term.selector.iter().flat_map(|selector| &selector.labels.entries);
-        let is_fixed = |key: &str| workload.selector.as_ref().is_some_and(|it| it.labels.get(key).is_some());
+        let mut keys = term.selector.iter().flat_map(Selector::keys);
+        let is_fixed = |key: &str| workload.selector.as_ref().is_some_and(|it| it.keys().any(|own| own == key));
         out.push(match topology {
             // Only an update within one version waits.
-            _ if labels.any(|it| it.key.ends_with("/version") && !is_fixed(&it.key)) => {
-                finding.severity(Severity::Info)
-            }
+            _ if keys.any(|key| key.ends_with("/version") && !is_fixed(key)) => finding.severity(Severity::Info),
             _ if named.is_some_and(|places| places <= numbers.replicas) => finding.severity(Severity::Error),
             // Nobody says how many nodes there are.
             Topology::Node => finding.severity(Severity::Info),

@@ -12,6 +12,9 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
             .or_else(|| canary.map(|strategy| (&strategy.block, &strategy.scale_down_delay_seconds)));
         let Some((block, delay)) = strategy else { continue };
         // The old pods answer through their own delay, too.
+        if cluster.containers(workload).any(|it| cluster.has_open_delay(it)) {
+            continue;
+        }
         let own = whole_seconds(cluster.shortest_delay(workload));
         let Some(delay) = delay.set().filter(|delay| delay.value.saturating_add(own) < DEFAULT_DELAY) else { continue };
         out.push(

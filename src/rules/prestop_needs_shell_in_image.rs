@@ -1,6 +1,6 @@
 use crate::cluster::Cluster;
 use crate::finding::{Finding, Severity};
-use crate::hook::Ineffective;
+use crate::hook::{Ineffective, without_preamble};
 use crate::repair::Repair;
 
 const SH: &str = "write `sh` instead of `bash`";
@@ -38,7 +38,8 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
             .help(advice.unwrap_or_else(other_image))
             .repair(cluster.sleep_in_place_of(container, "exec", *meant))
             .about(container.subject());
-            let tidies_up = cluster.hook_words(container).last().is_some_and(|script| script.starts_with("rm "));
+            let tidies_up =
+                cluster.hook_words(container).last().is_some_and(|script| without_preamble(script).starts_with("rm "));
             if tidies_up && meant.is_zero() && !cluster.is_exposed(container) {
                 finding = finding.severity(Severity::Info);
             } else if built.is_some() {

@@ -24,9 +24,11 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
             let less = members - 1;
             (format!("{members} tolerate no more failures than {less}"), format!("{} may fail", quorum.tolerates))
         };
+        let hidden = cluster.hidden_list_of_members(workload);
+        let unless = if hidden.is_some() { ", unless their list has others" } else { "" };
         let finding = Finding::at(
             place.unwrap_or_else(|| workload.head()),
-            format!("{} has {members} voting {} members: {harm}", workload.title(), quorum.system),
+            format!("{} has {members} voting {} members: {harm}{unless}", workload.title(), quorum.system),
         )
         .label(label)
         .about(workload.subject());
@@ -40,7 +42,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
                 finding
                     .because(list, format!("lists the members, without `{added}`"))
                     .help(format!("{advice}, and add `{added}` to the list of members first; a group that runs may have to admit it by a command"))
-            } else if let Some(list) = cluster.hidden_list_of_members(workload) {
+            } else if let Some(list) = hidden {
                 finding
                     .because(list, "lists the members")
                     .help(format!("{advice}, and add the new one to the list of members first, unless that has others"))
@@ -63,7 +65,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
             finding.help = finding.help.map(|help| format!("{help}; then {step}, or it lets a majority go"));
         }
         out.push(match quorum.even {
-            _ if quorum.needs_all() => finding.severity(Severity::Error),
+            _ if quorum.needs_all() && hidden.is_none() => finding.severity(Severity::Error),
             Even::Warning => finding,
             Even::Groups | Even::Info => finding.severity(Severity::Info),
         });

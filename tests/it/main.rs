@@ -40,6 +40,7 @@ mod settings;
 mod shortcut;
 mod signs;
 mod simulate;
+mod spellings;
 mod styles;
 mod support;
 mod suppress;

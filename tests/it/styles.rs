@@ -12,7 +12,7 @@ use crate::support::{all_rules, files_below, for_version, found, lint, names, ro
 
 /// Rules about the text itself, which another style does not have or has elsewhere; and one about what was read from a
 /// cluster, which comes as a List.
-const ABOUT_TEXT: &[&str] = &[
+pub(crate) const ABOUT_TEXT: &[&str] = &[
     "syntax-error",
     "duplicate-key",
     "wrong-type",
@@ -92,7 +92,7 @@ impl Compared {
 }
 
 /// How often each rule speaks, with which severity.
-fn counted(content: &str, config: &Config) -> BTreeMap<String, usize> {
+pub(crate) fn counted(content: &str, config: &Config) -> BTreeMap<String, usize> {
     let mut counts = BTreeMap::new();
     for found in found(&lint(&[("app.yaml".to_owned(), content.to_owned())], config)) {
         *counts.entry(found.what).or_default() += 1;
@@ -100,8 +100,8 @@ fn counted(content: &str, config: &Config) -> BTreeMap<String, usize> {
     counts
 }
 
-/// The same objects, written in other ways; `None` when the text is not plain YAML of objects.
-fn styles(content: &str) -> Option<Vec<(&'static str, String)>> {
+/// The objects of a text; `None` when it is not plain YAML of objects.
+pub(crate) fn objects(content: &str) -> Option<Vec<Value>> {
     if content.contains("<<:") {
         return None; // serde_yaml leaves merge keys as they are.
     }
@@ -118,6 +118,12 @@ fn styles(content: &str) -> Option<Vec<(&'static str, String)>> {
             _ => return None,
         }
     }
+    Some(objects)
+}
+
+/// The same objects, written in other ways.
+fn styles(content: &str) -> Option<Vec<(&'static str, String)>> {
+    let objects = objects(content)?;
     let all = json!({"apiVersion": "v1", "kind": "List", "items": objects});
     // Only their List tells the objects of a cluster from manifests that were exported once.
     let is_dump = content.contains("kind: List") && content.contains("resourceVersion");

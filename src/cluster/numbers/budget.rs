@@ -111,7 +111,8 @@ impl Cluster<'_> {
         ];
         let labels = budget.body.selector.iter().flat_map(|selector| &selector.labels.entries);
         // `jobs-api` is a server.
-        let values = labels.clone().filter_map(|label| label.value.known()?.rsplit('-').next());
+        let wanted = budget.body.selector.iter().flat_map(Selector::wanted);
+        let values = wanted.filter_map(|(_, value)| value.rsplit('-').next());
         let expressions = budget.body.selector.iter().flat_map(|selector| &selector.expressions);
         let keys = labels.map(|label| &label.key).chain(expressions.filter_map(|expression| expression.key.known()));
         let mut words = keys.flat_map(|key| key.split(['-', '_', '.', '/'])).chain(values);

@@ -64,7 +64,7 @@ impl Cluster<'_> {
         self.local_policy(service, PolicyOf::Internal).is_none()
             && targets.any(|it| {
                 let waits = self.hook_of(it).map_or(Duration::ZERO, |hook| hook.delay.lower);
-                waits.saturating_add(self.stays_for(it).unwrap_or_default()) >= takes
+                waits.saturating_add(self.stays_for(it).unwrap_or_default()) >= takes || self.has_open_delay(it)
             })
     }
 

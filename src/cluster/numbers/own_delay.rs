@@ -9,8 +9,10 @@ use crate::cluster::platform::data::{matches, rows};
 use crate::cluster::platform::habits::ends_gently_by;
 use crate::cluster::platform::image::is_gateway_proxy;
 use crate::cluster::platform::mesh::go_duration;
+use crate::cluster::platform::mounted::Variable;
 use crate::cluster::{Cluster, ContainerRef};
 use crate::hook::AfterStop;
+use crate::model::Action;
 use crate::source::Span;
 
 impl Cluster<'_> {
@@ -48,7 +50,23 @@ impl Cluster<'_> {
     /// Whether a variable from a ConfigMap tells a container's program to stay on.
     fn is_told_by_config_map(&self, container: ContainerRef<'_>, least: Duration) -> bool {
         let mut variables = self.mapped_variables(container).into_iter();
+        let is_open = |it: &Variable<'_>| it.text.is_none() && delay_of_variable(it.name).is_some();
         variables.any(|(_, name, time)| delay_of_variable(name).is_some() && lasts(time, "s", least))
+            || !container.config_env.is_empty() && self.written_variables(container).iter().any(is_open)
+    }
+
+    /// Whether a container is told to wait, by a hook or a setting, and only the cluster knows for how long.
+    pub fn has_open_delay(&self, container: ContainerRef<'_>) -> bool {
+        let hook = self.hook_of(container).filter(|hook| hook.ineffective.is_none());
+        let by_hook = match container.pre_stop() {
+            Some(Action::Sleep { seconds }) => seconds.is_unknown(),
+            Some(Action::Exec { .. }) => {
+                hook.is_some_and(|it| it.delay.upper.is_none()) && self.hook_only_sleeps(container)
+            }
+            _ => false,
+        };
+        by_hook
+            || told_delays(container).any(|(row, time, _)| row.time.is_some() && time.is_none_or(|it| it.contains('$')))
     }
 
     fn ends_in_hook(&self, container: ContainerRef<'_>) -> bool {

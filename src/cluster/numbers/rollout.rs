@@ -276,7 +276,8 @@ fn clone_set(workload: WorkloadRef<'_>, replicas: i64) -> Option<RolloutNumbers>
     let surge = resolve_or(&rolling.max_surge, &zero, replicas, Round::Up)?;
     let round = if surge == 0 { Round::Up } else { Round::Down };
     let unavailable = resolve_or(&rolling.max_unavailable, &DEFAULT_CLONESET_UNAVAILABLE, replicas, round)?;
-    let kept = resolve_or(&rolling.partition, &zero, replicas, Round::Up).filter(|kept| (0..replicas).contains(kept));
+    let kept =
+        Some(resolve_or(&rolling.partition, &zero, replicas, Round::Up)?).filter(|kept| (0..replicas).contains(kept));
     Some(RolloutNumbers { replicas, surge, unavailable: unavailable.min(replicas - kept.unwrap_or(0)), forced: false })
 }
 

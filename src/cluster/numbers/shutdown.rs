@@ -175,12 +175,14 @@ impl Cluster<'_> {
         hooks.map(|hook| hook.map_or(Duration::ZERO, |hook| hook.delay.lower)).min().unwrap_or_default()
     }
 
-    /// Whether a container is a sidecar of another one of its pod, which has a shorter delay than its own: nobody needs it
+    /// Whether a container is a sidecar of another one of its pod, whose delay may be shorter than its own: nobody needs it
     /// by the time that it is killed.
     pub fn outlives_its_client(&self, container: ContainerRef<'_>) -> bool {
         let delay =
             |it: ContainerRef<'_>| self.hook_of(it).map(|hook| hook.delay.lower).filter(|delay| !delay.is_zero());
-        let is_sooner = |other: ContainerRef<'_>| delay(other).is_some() && delay(other) < delay(container);
+        let is_sooner = |other: ContainerRef<'_>| {
+            delay(other).is_some() && delay(other) < delay(container) || self.has_open_delay(other)
+        };
         let mut clients = self.containers(container.workload).filter(|other| !is_sidecar(other.container));
         (is_proxy(container.container) || is_sidecar(container.container))
             && !self.is_exposed(container)

@@ -5,7 +5,7 @@ use crate::cluster::platform::stores::Data;
 use crate::cluster::relations::select::{Match, matches};
 use crate::cluster::{Cluster, Feature, Need, Obstacle, Of, Reach, RolloutNumbers, StrategyKind, WorkloadRef};
 use crate::model::{
-    Amount, Claim, Expression, Field, Operator, PersistentVolumeClaim, Spanned, Storage, Term, Volume, WorkloadKind,
+    Amount, Claim, Field, Operator, PersistentVolumeClaim, Spanned, Storage, Term, Volume, WorkloadKind,
 };
 use crate::source::Span;
 
@@ -153,11 +153,8 @@ impl Cluster<'_> {
     /// Whether a node is made for a pod of a workload that finds none: it asks for those of Karpenter, or for a GPU that these have.
     pub fn gets_new_nodes(&self, workload: WorkloadRef<'_>) -> bool {
         self.template_of(workload).is_some_and(|template| {
-            let selected = template.spec.node_selector.entries.iter().map(|label| &label.key);
-            let asks = |it: &&Expression| matches!(it.operator.known(), Some(Operator::In | Operator::Exists));
-            let asked = template.spec.node_terms.iter().flatten().filter(asks).filter_map(|it| it.key.known());
             let mut devices = template.spec.containers.iter().flat_map(|container| &container.devices);
-            selected.chain(asked).any(|key| key.starts_with("karpenter."))
+            template.spec.node_keys().any(|key| key.starts_with("karpenter."))
                 || self.owner.has_gpu_pool && devices.any(|device| device.value.ends_with("/gpu"))
         })
     }

@@ -339,7 +339,7 @@ impl Cluster<'_> {
     /// Source: <https://cloud.google.com/kubernetes-engine/docs/how-to/timesharing-gpus>
     pub fn asks_for_shared_gpu(&self, workload: WorkloadRef<'_>) -> bool {
         const STRATEGY: &str = "cloud.google.com/gke-gpu-sharing-strategy";
-        self.template_of(workload).is_some_and(|template| template.spec.node_selector.get(STRATEGY).is_some())
+        self.template_of(workload).is_some_and(|template| template.spec.node_keys().any(|key| key == STRATEGY))
     }
 
     /// A device that each pod of a workload takes from its node.
@@ -380,7 +380,8 @@ impl Cluster<'_> {
 /// Whether a pod may write to a volume where the next one does.
 pub(super) fn writes(spec: &PodSpec, volume: &Volume) -> bool {
     let mut mounts = spec.containers.iter().flat_map(|container| &container.mounts);
-    mounts.any(|mount| mount.volume.as_ref() == volume.name.known() && !mount.read_only && !mount.by_pod)
+    !volume.is_on_every_node()
+        && mounts.any(|mount| mount.volume.as_ref() == volume.name.known() && !mount.read_only && !mount.by_pod)
 }
 
 /// Whether a resource is one of few on a node. Devices that every pod may open are counted in hundreds, and parts of a

@@ -91,7 +91,7 @@ impl ContainerRef<'_> {
     pub(in crate::cluster) fn takes_a_proxy(&self) -> bool {
         const SERVERS: &[&str] = &["daphne", "gunicorn", "hypercorn", "puma", "uvicorn", "uwsgi"];
         let says = |parts: &[&str]| self.words().flatten().any(|word| parts.iter().any(|part| word.contains(part)));
-        let is_fpm = |name: &str| name.split(['-', '/', ':']).any(|word| word == "fpm");
+        let is_fpm = |name: &str| name.split(['-', '/', ':', '@']).any(|word| word == "fpm");
         match self.program() {
             // Workers borrow its image.
             Some(program) => is_fpm(program) || says(SERVERS) && says(&["unix:", ".sock"]),
@@ -111,7 +111,9 @@ fn looks_like_upstream(container: ContainerRef<'_>, proxy: ContainerRef<'_>) -> 
     };
     let action = container.readiness.as_ref().and_then(|probe| probe.action.as_ref());
     let is_asked = action.is_some_and(|it| !matches!(it.value, Action::Exec { .. }));
-    let shares = container.mounts.iter().any(|own| proxy.mounts.iter().any(|it| it.volume == own.volume));
+    let mut served =
+        proxy.mounts.iter().filter(|it| !["/etc/localtime", "/tmp"].contains(&&*it.path) && !it.is_for_credentials());
+    let shares = served.any(|it| container.mounts.iter().any(|own| it.volume == own.volume));
     container.takes_a_proxy() || !shares && (is_asked || container.ports.iter().any(is_for_requests))
 }
 

@@ -53,7 +53,7 @@ impl Cluster<'_> {
             Some("sleep" | "true") | None => false,
             Some(_) => true,
         };
-        commands(script).filter(is_chore).count()
+        commands(hook::without_preamble(script)).filter(is_chore).count()
     }
 
     /// Whether a container's preStop hook tells its program to finish, or its clients to stay away, before its longest sleep.

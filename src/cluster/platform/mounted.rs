@@ -4,7 +4,7 @@ use std::collections::HashMap;
 
 use crate::cluster::{Cluster, ContainerRef, Distance};
 use crate::hook::File;
-use crate::model::{Body, ConfigMap, EnvSource, EnvVar, Spanned};
+use crate::model::{Body, ConfigMap, EnvSource, EnvVar, Spanned, expand};
 use crate::source::Span;
 
 /// A file from a ConfigMap.
@@ -93,7 +93,7 @@ impl Cluster<'_> {
         let written = container.container;
         let mapped = |name, text: &'c Spanned<String>| Variable {
             name,
-            text: Some(&text.value),
+            text: Some(text.as_str()).filter(|text| !is_to_substitute(text)),
             place: text.key,
             elsewhere: true,
             refers: false,
@@ -133,11 +133,11 @@ impl Cluster<'_> {
 
     /// The variables of a container by their names; `None` for those that only the cluster knows.
     pub(in crate::cluster) fn variables<'c>(&'c self, container: ContainerRef<'c>) -> HashMap<&'c str, Option<String>> {
-        let mut variables = HashMap::new();
+        let mut variables: HashMap<&str, Option<String>> = HashMap::new();
         for variable in self.written_variables(container) {
             let value = match variable.text {
                 Some(text) if variable.elsewhere => number(text),
-                Some(text) if variable.refers => expand(text, &variables),
+                Some(text) if variable.refers => expand(text, |name| variables.get(name)?.as_deref()),
                 text => text.map(str::to_owned),
             };
             variables.insert(variable.name, value);
@@ -176,43 +176,15 @@ pub(in crate::cluster) fn file_at<'c>(files: &[MountedFile<'c>], path: &str) -> 
     Some(File { text: &file.text.value, executable: file.executable })
 }
 
+/// Whether a value is nothing but `${NAME}`, for Flux or `envsubst`.
+fn is_to_substitute(text: &str) -> bool {
+    let name = text.strip_prefix("${").and_then(|rest| rest.strip_suffix('}'));
+    name.is_some_and(|name| name.bytes().all(|byte| byte.is_ascii_alphanumeric() || byte == b'_'))
+}
+
 /// A number or a time. What else stands in a ConfigMap may be a placeholder that is replaced later.
 fn number(text: &str) -> Option<String> {
     let is_number = text.starts_with(|first: char| first.is_ascii_digit())
         && text.chars().all(|letter| letter.is_ascii_alphanumeric() || letter == '.');
     is_number.then(|| text.to_owned())
-}
-
-/// What the kubelet makes of a value: `$(NAME)` is a variable that stands above it, and `$$` a dollar.
-/// Source: kubernetes `third_party/forked/golang/expansion/expand.go`.
-fn expand(text: &str, variables: &HashMap<&str, Option<String>>) -> Option<String> {
-    let mut out = String::new();
-    let mut rest = text;
-    while let Some((before, behind)) = rest.split_once('$') {
-        out.push_str(before);
-        let reference = behind.strip_prefix('(').and_then(|inner| inner.split_once(')'));
-        rest = if let Some((name, behind)) = reference {
-            out.push_str(variables.get(name)?.as_deref()?);
-            behind
-        } else {
-            out.push('$');
-            behind.strip_prefix('$').unwrap_or(behind)
-        };
-    }
-    out.push_str(rest);
-    Some(out)
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn values_are_put_together_as_by_the_kubelet() {
-        let variables = HashMap::from([("UNIT", Some("4".to_owned())), ("SECRET", None)]);
-        let expand = |text| expand(text, &variables);
-        assert_eq!(expand("$(UNIT)5"), Some("45".to_owned()));
-        assert_eq!(expand("$$(UNIT) costs $5"), Some("$(UNIT) costs $5".to_owned()));
-        assert_eq!([expand("1$(SECRET)"), expand("$(LATER)")], [None, None]);
-    }
 }

@@ -110,11 +110,10 @@ impl Cluster<'_> {
     /// On what condition a workload may leave its node, where it has an address there, or a folder that may be no part of
     /// the system.
     pub fn condition_for_moving(&self, workload: WorkloadRef<'_>) -> Option<String> {
-        const EVERYWHERE: &[&str] = &["/etc/localtime", "/etc/ssl", "/etc/timezone", "/usr/share/zoneinfo"];
         let begins = |path: &str, folders: &[&str]| folders.iter().any(|folder| path.starts_with(folder));
         let spec = &self.template_of(workload)?.spec;
         let folder = spec.volumes.iter().find_map(|volume| match &volume.storage {
-            Storage::HostPath(path) if begins(path, &["/etc/", "/usr/"]) && !begins(path, EVERYWHERE) => Some(path),
+            Storage::HostPath(path) if begins(path, &["/etc/", "/usr/"]) && !volume.is_on_every_node() => Some(path),
             _ => None,
         });
         let has_address = spec.host_network.known() == Some(&true) || self.host_port(workload).is_some();

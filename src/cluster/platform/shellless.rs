@@ -210,8 +210,7 @@ fn usual_program(path: &str) -> Option<&str> {
 
 /// A container that is itself started by a shell has one, whatever its image is called.
 fn runs_one_itself(container: &Container) -> bool {
-    let command = container.command.iter().flat_map(|command| &command.value);
-    let words: Vec<&str> = command.map_while(Field::known).map(String::as_str).collect();
+    let words: Vec<&str> = container.words().map_while(|word| word.filter(|_| container.command.is_some())).collect();
     let mut own = words.first().into_iter().chain(crate::hook::unwrapped(&words).first());
     own.any(|own| PROGRAMS.contains(&own.rsplit('/').next().unwrap_or(own)))
 }
@@ -231,7 +230,7 @@ fn lacks(image: &Image<'_>, program: &str) -> bool {
         since.is_some_and(|since| !version.is_empty() && version < since)
     };
     ROWS.iter().filter(known).any(|row| {
-        matches(&row.image, image.repository)
+        (matches(&row.image, image.repository) || !row.image.contains('/') && image.is_official(&row.image))
             && (row.tags.is_empty() || holds(&row.tags))
             && !holds(&row.but)
             && !row.except.iter().any(|name| image.name.starts_with(name.as_str()))

@@ -59,7 +59,6 @@ impl Cluster<'_> {
                         || actual.as_ref().is_some_and(is_slip)
                         || pods.is_some_and(|pods| is_one_application(selector, key, pods))
                             && !selector
-                                .labels
                                 .value(key)
                                 .zip(actual.as_deref())
                                 .is_some_and(|values| self.is_for_other_part(from, workload, values))
@@ -207,17 +206,17 @@ impl Cluster<'_> {
 
     /// Whether a selector asks for a label of some domain that no template here has: `strimzi.io/cluster`.
     fn is_of_an_operator(&self, selector: &Selector) -> bool {
-        let domains = selector.labels.entries.iter().filter_map(|label| {
-            let (domain, _) = label.key.split_once('/')?;
+        let domains = selector.keys().filter_map(|key| {
+            let (domain, _) = key.split_once('/')?;
             let common = ["app.kubernetes.io", "helm.sh", "kubernetes.io"].contains(&domain);
-            (!common).then_some(&label.key)
+            (!common).then_some(key)
         });
         let known = self.label_domains.get_or_init(|| {
             let templates = self.all_workloads().filter_map(|workload| self.template_of(workload));
             let keys = templates.flat_map(|template| template.labels.entries.iter().map(|label| &label.key));
             keys.filter(|key| key.contains('/')).cloned().collect()
         });
-        let mut foreign = domains.filter(|key| !known.contains(key.as_str()));
+        let mut foreign = domains.filter(|key| !known.contains(*key));
         foreign.next().is_some()
     }
 
@@ -278,7 +277,7 @@ impl Cluster<'_> {
         // What many share says nothing of which one is meant. A value that holds the one that is wanted does.
         by_label.sort_by_key(|near| {
             let NearMiss::OneLabel { key, actual: Some(actual), .. } = near else { return true };
-            !selector.labels.value(key).is_some_and(|wanted| actual.contains(wanted) || wanted.contains(actual))
+            !selector.value(key).is_some_and(|wanted| actual.contains(wanted) || wanted.contains(actual))
         });
         elsewhere.chain(by_object).chain(by_label)
     }
@@ -296,7 +295,7 @@ fn one_label<'c>(workload: WorkloadRef<'c>, labels: &Labels, selector: &'c Selec
         meets(expression, labels) == Match::No
             && matches!(expression.operator.known(), Some(Operator::In | Operator::Exists))
     };
-    if labels.value(key).is_some_and(|actual| is_token(actual) || selector.labels.value(key).is_some_and(is_token)) {
+    if labels.value(key).is_some_and(|actual| is_token(actual) || selector.value(key).is_some_and(is_token)) {
         return None;
     }
     let actual = labels.value(key).map(str::to_owned);

@@ -198,7 +198,10 @@ impl Cluster<'_> {
             let is_agent = |it: ContainerRef<'_>| it.ports.is_empty() && it.name().rsplit('-').next() == Some("agent");
             let is_plain = |spec: &PodSpec| {
                 spec.priority_class.is_absent()
-                    && !spec.volumes.iter().any(|it| matches!(it.storage, Storage::HostPath(_)))
+                    && !spec
+                        .volumes
+                        .iter()
+                        .any(|it| matches!(it.storage, Storage::HostPath(_)) && !it.is_on_every_node())
             };
             self.services_of(workload).next().is_none()
                 && self.containers(workload).all(is_agent)

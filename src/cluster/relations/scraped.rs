@@ -160,9 +160,11 @@ impl Cluster<'_> {
             self.containers(workload).flat_map(|it| declared(it, port)).map(|it| it.name.known()).peekable();
         let is_named = names.peek().is_some() && names.all(|name| name.is_some_and(|it| NAMES.contains(&it.as_str())));
         let is_exported = || {
-            let Some(PortRef::Number(number @ (2112 | 9101..=9199 | 9404 | 9464))) = port.target_port() else {
-                return false;
+            let number = match port.target_port() {
+                Some(PortRef::Number(number)) => Some(number),
+                _ => self.containers(workload).find_map(|it| declared(it, port).next()?.port.known().copied()),
             };
+            let Some(number @ (2112 | 9101..=9199 | 9404 | 9464)) = number else { return false };
             let annotated = self.template_of(workload).and_then(|pods| pods.annotations.value("prometheus.io/port"));
             annotated.is_some_and(|it| it.parse() == Ok(number))
                 || self.monitors_of(service).any(|monitor| monitor.targets.contains(&PortRef::Number(number)))

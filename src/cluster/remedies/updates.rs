@@ -280,6 +280,8 @@ impl Cluster<'_> {
 
     /// How a bare Pod gives way to a Deployment.
     pub fn controller_advice(&self, pod: WorkloadRef<'_>) -> String {
+        const FOR_ONCE: &[&str] =
+            &["import", "init", "job", "migrate", "migration", "reset", "restore", "seed", "setup"];
         let step = match self.may_run_twice(pod).obstacle() {
             None => {
                 "put its labels, annotations and spec into the template of a Deployment, and delete the Pod once the new one is Ready"
@@ -289,7 +291,14 @@ impl Cluster<'_> {
                 "put its labels, annotations and spec into the template of a Deployment with `strategy: {type: Recreate}`; delete the Pod first, which an apply leaves running"
             }
         };
-        if self.store_in_pod(pod).is_some() { after_saving(step) } else { step.to_owned() }
+        let is_called_for_once = pod.object.name().split('-').any(|word| FOR_ONCE.contains(&word));
+        if self.store_in_pod(pod).is_some() {
+            after_saving(step)
+        } else if is_called_for_once && self.exposure_of(pod).is_none() {
+            format!("if it is to run once, make it a Job, as a Deployment would repeat its work; else {step}")
+        } else {
+            step.to_owned()
+        }
     }
 
     /// How the pods of a controller that elects no leader cease to act at once.

@@ -68,7 +68,7 @@ impl<'r, 't> Fields<'r, 't> {
 
     /// The same where the API server takes an empty one for none.
     pub(in crate::model) fn filled(&self, name: &str) -> Field<String> {
-        Some(self.text(name)).filter(|text| !text.known().is_some_and(String::is_empty)).unwrap_or_default()
+        self.text(name).unless_empty()
     }
 
     /// The same where only small letters may stand, so that `APP_NAME` is a placeholder, too.

@@ -11,6 +11,7 @@ use crate::model::fields::{
     VOLUME, VOLUME_CLAIM, VOLUME_MOUNT, WEIGHTED_NODE_TERM, WEIGHTED_TERM,
 };
 use crate::model::selector::Expression;
+use crate::model::variables::fill_options;
 use crate::model::{
     Affinity, Claim, ConfigVolume, Container, ContainerPort, EnvSource, EnvVar, Field, Labels, Mount, PodSpec,
     PodTemplate, Propagation, Selector, Spanned, SpreadConstraint, Storage, Term, Toleration, Volume, placeholder,
@@ -96,7 +97,7 @@ pub(super) fn pod_spec(reader: &Reader, at: At<'_>) -> PodSpec {
             .get("volumes")
             .is_some_and(|at| volumes.is_empty() || volumes.len() != at.node.items().len()),
         service_account: fields.text("serviceAccountName"),
-        priority_class: fields.text("priorityClassName"),
+        priority_class: fields.filled("priorityClassName"),
         volumes: volumes.iter().map(volume).collect(),
         device_claims: fields.items("resourceClaims").into_iter().filter_map(device_claim).collect(),
         has_volume_group: security(at.node, "fsGroup").is_some(),
@@ -120,18 +121,22 @@ fn container(fields: &Fields<'_, '_>, pod: Node<'_>) -> Container {
     let ports = container_ports(fields);
     let name = fields.text("name");
     let image = fields.text("image");
+    let env: Vec<EnvVar> = fields.each("env", &ENV_VAR).iter().filter_map(env_var).collect();
+    let mut command = fields.words("command").filter(|words| !words.is_empty());
+    let mut args = fields.words("args");
+    fill_options(command.iter_mut().chain(&mut args).flat_map(|list| &mut list.value), &env);
     Container {
         span: fields.place().span,
-        called: if name.known().is_none() { stand_in(fields) } else { None },
+        called: name.known().is_none().then(|| stand_in(fields)),
         name,
         image_pattern: if image.is_unknown() { written(fields, "image").map(Box::from) } else { None },
         image,
-        command: fields.words("command").filter(|words| !words.is_empty()),
-        args: fields.words("args"),
+        command,
+        args,
         working_dir: written(fields, "workingDir")
             .filter(|path| !placeholder::in_text(path) && path.starts_with('/'))
             .map(Box::from),
-        env: fields.each("env", &ENV_VAR).iter().filter_map(env_var).collect(),
+        env,
         env_from: !fields.items("envFrom").is_empty(),
         is_root: is_root(fields, pod),
         lifecycle: lifecycle_of(fields, &ports).map(Box::new),
@@ -183,9 +188,9 @@ fn device_claim(at: At<'_>) -> Option<Spanned<String>> {
 }
 
 /// The placeholder for a container's name, or its image's name.
-fn stand_in(fields: &Fields<'_, '_>) -> Option<Box<str>> {
+fn stand_in(fields: &Fields<'_, '_>) -> Box<str> {
     let image = || written(fields, "image")?.rsplit('/').next()?.split([':', '@']).next();
-    written(fields, "name").or_else(image).map(Box::from)
+    written(fields, "name").or_else(image).filter(|name| !name.is_empty()).unwrap_or(Container::UNNAMED).into()
 }
 
 /// A text as it stands there, whatever is known of it.
@@ -201,14 +206,21 @@ fn mounts(fields: &Fields<'_, '_>) -> Vec<Mount> {
     let mount = |mount: Fields<'_, '_>| {
         let read_only = mount.boolean("readOnly").known() == Some(&true);
         let volume = known(mount.text("name"));
-        let by_pod = mount.get("subPathExpr").is_some();
-        let sub_path = known(mount.text("subPath"));
+        let by_pod = !mount.filled("subPathExpr").is_absent();
+        let sub_path = match mount.filled("subPath") {
+            Field::Unknown(_) => written(&mount, "subPath").map(str::to_owned),
+            part => known(part),
+        };
         let propagation = match known(mount.text("mountPropagation")).as_deref() {
             Some("HostToContainer") => Propagation::HostToContainer,
             Some("Bidirectional") => Propagation::Bidirectional,
             _ => Propagation::None,
         };
-        Some(Mount { path: known(mount.text("mountPath"))?, volume, sub_path, read_only, by_pod, propagation })
+        let path = match mount.text("mountPath") {
+            Field::Unknown(_) => String::new(),
+            path => known(path)?,
+        };
+        Some(Mount { path, volume, sub_path, read_only, by_pod, propagation })
     };
     fields.each("volumeMounts", &VOLUME_MOUNT).into_iter().filter_map(mount).collect()
 }
@@ -237,7 +249,7 @@ fn named(fields: &Fields<'_, '_>, list: &str, path: &[&str]) -> Vec<Spanned<Stri
 fn env_var(fields: &Fields<'_, '_>) -> Option<EnvVar> {
     let name = fields.text("name").known()?.clone();
     let from = fields.fields("valueFrom", &ENV_SOURCE);
-    let value = fields.text("value");
+    let value = fields.filled("value");
     let source = match &from {
         Some(from) => from.fields("configMapKeyRef", &CUSTOM).and_then(|entry| {
             Some(EnvSource::ConfigMap {
@@ -248,7 +260,7 @@ fn env_var(fields: &Fields<'_, '_>) -> Option<EnvVar> {
         None if value.is_unknown() => put_together(fields),
         None => None,
     };
-    let has_two_values = from.is_some() && value.known().is_some_and(|it| !it.is_empty());
+    let has_two_values = from.is_some() && value.known().is_some();
     let value = if value.is_absent() && from.is_none() { Some(String::new()) } else { value.known().cloned() };
     Some(EnvVar { name, value, source: source.map(Box::new), has_two_values, place: fields.place().span })
 }
@@ -262,7 +274,7 @@ fn put_together(fields: &Fields<'_, '_>) -> Option<EnvSource> {
 
 fn config_env(source: &Fields<'_, '_>) -> Option<String> {
     // With a prefix the variables have other names.
-    let plain = source.text("prefix").is_absent();
+    let plain = source.filled("prefix").is_absent();
     source.fields("configMapRef", &CUSTOM).filter(|_| plain)?.text("name").known().cloned()
 }
 
@@ -314,9 +326,9 @@ fn container_ports(fields: &Fields<'_, '_>) -> Vec<ContainerPort> {
 fn container_port(fields: &Fields<'_, '_>) -> ContainerPort {
     ContainerPort {
         span: fields.place().span,
-        name: fields.name("name"),
+        name: fields.name("name").unless_empty(),
         port: fields.int("containerPort"),
-        host_port: fields.int("hostPort"),
+        host_port: fields.int("hostPort").unless_empty(),
         host_ip: fields.text("hostIP"),
         protocol: fields.filled("protocol"),
     }

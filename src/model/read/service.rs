@@ -30,7 +30,7 @@ pub(super) fn service(object: &Fields<'_, '_>) -> Service {
         ports: ports.iter().map(port).collect(),
         lacks_ports: !has("ports"),
         has_external_ips: has("externalIPs"),
-        kind: text("type"),
+        kind: text("type").unless_empty(),
         cluster_ip: text("clusterIP"),
         publish_not_ready: spec.as_ref().map(|spec| spec.boolean("publishNotReadyAddresses")).unwrap_or_default(),
         external_traffic_policy: text("externalTrafficPolicy"),
@@ -42,7 +42,7 @@ pub(super) fn service(object: &Fields<'_, '_>) -> Service {
 fn port(fields: &Fields<'_, '_>) -> ServicePort {
     ServicePort {
         place: fields.place(),
-        name: fields.text("name"),
+        name: fields.filled("name"),
         port: fields.int("port"),
         target: match fields.port("targetPort") {
             // Both mean the same as none. Source: kubernetes `pkg/apis/core/v1/defaults.go`, `SetDefaults_Service`.
@@ -110,7 +110,9 @@ pub(super) fn gateway_route(object: &Fields<'_, '_>) -> Route {
     let references = rules.iter().flat_map(|rule| rule.each("backendRefs", &CUSTOM));
     let backends = references.filter_map(|fields| service_reference(&fields)).collect();
     let gateways = spec.each("parentRefs", &CUSTOM).iter().filter_map(gateway_reference).collect();
-    Route { backends, hosts: spec.known_texts("hostnames"), gateways, ..Route::default() }
+    let mut matches = rules.iter().filter_map(|rule| rule.get("matches")).flat_map(|at| at.node.items());
+    let has_metrics = matches.any(|it| it.at(&["path", "value"]).is_some_and(|path| path.text().contains("/metrics")));
+    Route { backends, has_metrics, hosts: spec.known_texts("hostnames"), gateways, ..Route::default() }
 }
 
 /// A reference whose kind is Gateway unless it says something else.
@@ -216,7 +218,7 @@ pub(super) fn claim(object: &Fields<'_, '_>) -> PersistentVolumeClaim {
     PersistentVolumeClaim {
         access_modes: spec.as_ref().map(|spec| spec.texts("accessModes")).unwrap_or_default(),
         storage_class: class_of(object, spec.as_ref()),
-        volume: spec.map(|spec| spec.text("volumeName")).unwrap_or_default(),
+        volume: spec.map(|spec| spec.filled("volumeName")).unwrap_or_default(),
     }
 }
 

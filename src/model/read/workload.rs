@@ -270,7 +270,7 @@ fn strategy<'r, 't>(kind: WorkloadKind, spec: &Fields<'r, 't>) -> Read<'r, 't> {
     let of_rollout = kind == WorkloadKind::Rollout;
     let read = Strategy {
         block: Some(fields.place()),
-        kind: fields.text("type"),
+        kind: fields.filled("type"),
         rolling,
         blue_green: fields.fields("blueGreen", &CUSTOM).filter(|_| of_rollout).map(|fields| blue_green(&fields)),
         canary: nested.filter(|_| of_rollout).map(|fields| canary(&fields)),

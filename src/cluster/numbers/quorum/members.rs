@@ -53,6 +53,8 @@ pub(super) struct System {
     #[serde(default)]
     without: Vec<String>,
     #[serde(default)]
+    unless: Vec<String>,
+    #[serde(default)]
     names: Vec<String>,
     #[serde(default)]
     group: Vec<String>,
@@ -122,9 +124,11 @@ impl Cluster<'_> {
             let settings = self.settings_of(container);
             let named = |part: &str| has_part(workload.object.name(), part) || has_part(container.name(), part);
             let has = |wanted: &String| settings.iter().any(|word| says(word, wanted));
+            let is_written = |part: &String| self.texts_of(container).iter().any(|(_, text)| has_setting(text, part));
             let bystander = BYSTANDERS.iter().copied().chain(system.names.iter().map(String::as_str)).any(named);
             let is_member = !bystander
                 && !system.without.iter().any(has)
+                && !system.unless.iter().any(is_written)
                 && (system.also.is_empty() || system.also.iter().any(has))
                 && (system.flags.is_empty()
                     || system.flags.iter().any(has)
@@ -175,7 +179,9 @@ impl Member<'_> {
 
     /// Whether some settings name another group than its own do.
     pub(super) fn is_apart_from(&self, settings: &[String]) -> bool {
-        self.group().zip(self.group_in(settings)).is_some_and(|(own, theirs)| own != theirs)
+        self.group()
+            .zip(self.group_in(settings))
+            .is_some_and(|(own, theirs)| own != theirs && !own.contains('$') && !theirs.contains('$'))
     }
 
     /// Whether all pods of its workload are told to join a member that is none of them.
@@ -195,11 +201,17 @@ impl Member<'_> {
     }
 }
 
+/// Whether a text holds a setting, white space and lines of comments aside.
+fn has_setting(text: &str, setting: &str) -> bool {
+    let lines = text.lines().filter(|line| !line.trim_start().starts_with(['#', '/', '*']));
+    lines.flat_map(str::split_whitespace).collect::<String>().contains(setting)
+}
+
 fn says_inline(inline: &Inline, settings: &[String]) -> bool {
-    settings.iter().filter(|it| inline.variables.iter().any(|name| says(it, name))).any(|variable| {
-        let dense: String = variable.split_whitespace().collect();
-        inline.says.iter().any(|text| dense.contains(text))
-    })
+    settings
+        .iter()
+        .filter(|it| inline.variables.iter().any(|name| says(it, name)))
+        .any(|variable| inline.says.iter().any(|text| has_setting(variable, text)))
 }
 
 fn votes_in(role: &Role, words: &[String], mounts: &[Mount]) -> Match {

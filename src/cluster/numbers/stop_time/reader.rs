@@ -50,8 +50,12 @@ impl<'r> Reader<'r> {
         Some(Written { text: self.filled(&written.text).unwrap_or_default().to_owned(), ..written })
     }
 
-    /// Whether a setting has the value that matters.
-    pub(super) fn holds(&self, setting: &Setting) -> bool {
+    /// Whether a setting has the value that matters, or one that only the cluster knows.
+    pub(super) fn may_hold(&self, setting: &Setting) -> bool {
+        self.holds(setting) || self.read(setting).is_some_and(|written| written.text.is_empty())
+    }
+
+    fn holds(&self, setting: &Setting) -> bool {
         self.read(setting)
             .zip(setting.is.as_ref())
             .is_some_and(|(written, value)| written.text.eq_ignore_ascii_case(value))

@@ -14,17 +14,18 @@ const OF_SYSTEM: &[&str] = &["cert", "group", "hosts", "passwd", "pki", "ssl", "
 const LETTERS_OF_A_NAME: usize = 4;
 
 impl Cluster<'_> {
-    /// Whether a variable names the folder of a server, and only the cluster knows its value.
+    /// Whether only the cluster knows the folder that a variable names for a server, or where one of its volumes is.
     pub(super) fn hides_its_folder(&self, container: ContainerRef<'_>, system: &System) -> bool {
         let variables = self.written_variables(container);
         variables.iter().any(|it| it.text.is_none() && system.variables.iter().any(|name| name == it.name))
+            || container.mounts.iter().any(|mount| mount.path.is_empty())
     }
 
-    /// Whether no data can get onto a volume: it is the clock of the node, or no container mounts it.
+    /// Whether no data can get onto a volume: it belongs to the system of the node, or no container mounts it.
     fn is_idle(&self, workload: WorkloadRef<'_>, volume: &Volume) -> bool {
         let (Some(template), Some(name)) = (self.template_of(workload), volume.name.known()) else { return false };
         let mut containers = template.spec.containers.iter().chain(&template.spec.init_containers);
-        matches!(&volume.storage, Storage::HostPath(path) if ["/etc/localtime", "/etc/timezone"].contains(&path.as_str()))
+        volume.is_on_every_node()
             || containers.all(|it| {
                 it.volumes.iter().all(|used| used.value != *name)
                     && it.mounts.iter().all(|mount| mount.volume.is_some())
@@ -254,11 +255,23 @@ pub(super) fn has_settings(container: ContainerRef<'_>) -> bool {
 }
 
 impl ContainerRef<'_> {
-    /// Whether it has files of a ConfigMap or a Secret.
+    /// Whether it has files of a ConfigMap or a Secret that may be settings.
     pub(in crate::cluster) fn mounts_files(&self) -> bool {
         let volumes = self.workload.template.iter().flat_map(|template| &template.spec.volumes);
         let mut names = volumes.filter(|volume| volume.storage == Storage::Files).map(|volume| volume.name.known());
-        names.any(|name| name.is_some() && self.mounts.iter().any(|mount| mount.volume.as_ref() == name))
+        let names_a_file = || {
+            self.env.iter().any(|it| it.name.contains("CONF"))
+                || self.words().flatten().any(|word| word.starts_with("--config") || word == "-f")
+        };
+        let mounts = || self.mounts.iter().filter(|mount| !mount.is_for_credentials() || names_a_file());
+        names.any(|name| name.is_some() && mounts().any(|mount| mount.volume.as_ref() == name))
+    }
+}
+
+impl Mount {
+    /// Whether it is called as folders for passwords and certificates are.
+    pub(in crate::cluster) fn is_for_credentials(&self) -> bool {
+        self.path.split('/').any(|folder| ["certs", "secrets", "secrets-store", "ssl", "tls"].contains(&folder))
     }
 }
 
