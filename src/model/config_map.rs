@@ -85,6 +85,7 @@ const WORDS: &[&str] = &[
     // For programs of which one may run.
     "sqlite",
     "jdbc:h2:",
+    "Data Source=",
     "LEADER_ELECT",
     "SESSION_DRIVER",
     "MQTT_CLIENT_ID",

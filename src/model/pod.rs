@@ -199,6 +199,11 @@ pub struct Volume {
 }
 
 impl Volume {
+    /// Whether what is written to it outlives the pod.
+    pub(crate) fn lasts(&self) -> bool {
+        !matches!(self.storage, Storage::Files | Storage::Temporary)
+    }
+
     /// Whether it is what every node has alike, and no pod writes to: its time zone, or the certificates that it trusts.
     pub(crate) fn is_on_every_node(&self) -> bool {
         const PATHS: &[&str] = &["/etc/localtime", "/etc/ssl", "/etc/timezone", "/usr/share/zoneinfo"];

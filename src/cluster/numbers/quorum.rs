@@ -112,8 +112,9 @@ impl Cluster<'_> {
         self.containers(workload).find_map(|container| {
             let variable =
                 container.env.iter().find(|it| it.value.as_ref().is_some_and(|value| tells((&it.name, value))));
-            let mut flags =
-                container.words().flatten().flat_map(str::split_whitespace).filter_map(|it| it.split_once('='));
+            let words = || container.words().flatten().flat_map(str::split_whitespace);
+            let apart = words().zip(words().skip(1)).filter(|(flag, _)| flag.starts_with('-'));
+            let mut flags = words().filter_map(|it| it.split_once('=')).chain(apart);
             variable.map(|variable| variable.place).or_else(|| flags.any(tells).then(|| container.title()))
         })
     }

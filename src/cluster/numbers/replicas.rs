@@ -89,6 +89,16 @@ impl Cluster<'_> {
         replicas.declared.filter(|_| matches!(replicas.floor, Floor::Written(_) | Floor::Default))
     }
 
+    /// Whether nothing here says how many pods a workload has, so that a fix has to be right for one and for many.
+    pub(in crate::cluster) fn has_open_count(&self, workload: WorkloadRef<'_>) -> bool {
+        workload.is_replicated() && workload.replicas.known() <= Some(&1) && self.replicas_of(workload).lowest.is_none()
+    }
+
+    /// Whether a workload always has one pod, or may do so.
+    pub(in crate::cluster) fn may_be_one_pod(&self, workload: WorkloadRef<'_>) -> bool {
+        self.fixed_replicas(workload) == Some(1) || self.has_open_count(workload)
+    }
+
     /// The minimum of an autoscaler by which a workload has so many pods, though `spec.replicas` says otherwise: its place,
     /// and the name of its field.
     pub(crate) fn shrunk_to(&self, workload: WorkloadRef<'_>, pods: i64) -> Option<(Span, &'static str)> {

@@ -182,18 +182,15 @@ impl Cluster<'_> {
     /// Whether a new pod changes the schema of its database when it starts, with which an old one may not work.
     pub(in crate::cluster) fn migrates(&self, workload: WorkloadRef<'_>) -> bool {
         let Some(PodTemplate { spec, .. }) = self.template_of(workload) else { return false };
-        let mut mapped = self.containers(workload).flat_map(|container| self.mapped_variables(container));
+        let mut variables = self.containers(workload).flat_map(|container| self.written_variables(container));
         spec.containers.iter().chain(&spec.init_containers).any(|container| {
             let words = || container.words().flatten().flat_map(str::split_whitespace);
             words().chain([container.name()]).any(names_migration)
                 || words()
                     .zip(words().skip(1))
                     .any(|pair| matches!(pair, ("db", "upgrade" | "push") | (_, "db:prepare")))
-                || container
-                    .env
-                    .iter()
-                    .any(|it| it.value.as_ref().is_some_and(|value| asks_to_migrate(&it.name, value)))
-        }) || mapped.any(|(_, name, value)| asks_to_migrate(name, value))
+                || container.env.iter().any(|it| it.source.is_none() && asks_to_migrate(&it.name, it.value.as_deref()))
+        }) || variables.any(|it| asks_to_migrate(it.name, it.text))
     }
 
     /// Whether the pods of a workload form a group that may refuse a member of another version.
@@ -241,10 +238,10 @@ fn names_migration(word: &str) -> bool {
     has_part(word, MIGRATIONS) && (has_part(word, &["and", "then"]) || !has_part(word, WITHOUT))
 }
 
-/// Whether a variable lets a program, or Hibernate in it, change the schema.
-fn asks_to_migrate(name: &str, value: &str) -> bool {
-    is_on(value) && names_migration(name)
-        || name.ends_with("DDL_AUTO") && matches!(value, "update" | "create" | "create-drop")
+/// Whether a variable lets a program, or Hibernate in it, change the schema. One whose value is not known may do so.
+fn asks_to_migrate(name: &str, value: Option<&str>) -> bool {
+    value.is_none_or(is_on) && names_migration(name)
+        || name.ends_with("DDL_AUTO") && matches!(value, None | Some("update" | "create" | "create-drop"))
 }
 
 /// Whether a name has one of some words, in whatever capitals.

@@ -143,7 +143,7 @@ impl Cluster<'_> {
         let workload = container.workload;
         let may_start_by_script = || system_by_image(container).is_some();
         let may_hand_over = |other: ContainerRef<'_>| other.index != container.index && !is_sidecar(other.container);
-        self.replicas_of(workload).lowest > Some(1)
+        (self.replicas_of(workload).lowest > Some(1) || self.has_open_count(workload))
             && self.containers(workload).any(may_hand_over)
             && self.store_of(workload).map_or_else(may_start_by_script, |it| it.container.index == container.index)
     }
@@ -222,9 +222,7 @@ impl Cluster<'_> {
 
     /// Whether nothing shows that the only server of a workload writes to one of its volumes.
     pub(in crate::cluster) fn may_miss_its_volume(&self, store: Store<'_>) -> bool {
-        matches!(store.data, Data::Unknown)
-            && !store.expendable
-            && self.fixed_replicas(store.container.workload) == Some(1)
+        matches!(store.data, Data::Unknown) && !store.expendable && self.may_be_one_pod(store.container.workload)
     }
 
     /// Whether an update stops the first server while the second one waits for its lock: nothing asks whether this one

@@ -13,6 +13,9 @@ const OF_DATA: &[&str] = &["data", "db", "storage", "uploads"];
 /// The same for what is yet to be sent, of which no other pod has a copy.
 const OF_QUEUES: &[&str] = &["outbox", "overflow", "queue", "spool"];
 
+/// How the paths of volumes end that hold what a program has done, and that it does not start from.
+const OF_RECORDS: &[&str] = &["/backup", "/backups", "/dumps"];
+
 /// Words in the images of mail servers, which queue what they have accepted in files.
 const MAIL_SERVERS: &[&str] = &["exim", "exim4", "opensmtpd", "postfix"];
 
@@ -32,8 +35,10 @@ impl Cluster<'_> {
         self.store_in_pod(workload).is_some()
             || self.keeps_data_in_memory(workload)
             || workload.is_long_running() && self.may_lose_files(workload)
-            || self.store_of(workload).is_some_and(|store| matches!(store.data, Data::Nowhere(_)))
-                && self.fixed_replicas(workload) == Some(1)
+            || self
+                .store_of(workload)
+                .is_some_and(|store| matches!(store.data, Data::Nowhere(_)) || only_keeps_records(workload))
+                && self.may_be_one_pod(workload)
     }
 
     /// Whether a second pod of a workload would have other data than the first, and seem to be its copy.
@@ -44,8 +49,9 @@ impl Cluster<'_> {
     fn suffers_from_update(&self, store: Store<'_>) -> bool {
         let workload = store.container.workload;
         let is_on_folder = || self.obstacles(workload).iter().any(|it| matches!(it.need, Need::Folder(_)));
+        let of_one = self.rollout_at(workload, 1).filter(|_| self.has_open_count(workload));
         self.may_miss_its_volume(store)
-            || !store.expendable && self.rollouts_of(workload).any(|it| it.surge > 0) && is_on_folder()
+            || !store.expendable && self.rollouts_of(workload).chain(of_one).any(|it| it.surge > 0) && is_on_folder()
     }
 
     /// Whether the pods of a workload may have data that nobody else has, and no place for them that outlives them.
@@ -53,23 +59,35 @@ impl Cluster<'_> {
         let has_state = || self.sign_of_state(workload).is_some();
         // Overlays that cannot be built may leave the number as it is written.
         let pods = self.replicas_of(workload).lowest.or(workload.replicas.or(1));
-        let is_alone = pods == Some(1) && !workload.is_per_node();
+        let is_alone = pods.is_none_or(|pods| pods == 1) && !workload.is_per_node();
         // The members of a StatefulSet get theirs back from one another.
         let has_no_copy = || is_alone || !workload.is_stateful() && has_state();
+        let has_no_place = || !self.has_data(workload) || only_keeps_records(workload);
         let is_lost = |mount: &Mount| {
             let is_for_data = speaks_of(mount, OF_DATA) || mount.path.starts_with("/var/lib/") && has_state();
             is_for_data && has_no_copy() || speaks_of(mount, OF_QUEUES)
         };
         self.template_of(workload).is_some_and(|pod| temporary_mounts(pod).any(is_lost))
-            || is_alone && self.autoscalers_of(workload).next().is_none() && !self.has_data(workload) && has_state()
-            || self.containers(workload).filter_map(|it| it.container.named_image()).any(queues_mail)
-                && !self.has_data(workload)
+            || is_alone && self.autoscalers_of(workload).next().is_none() && has_no_place() && has_state()
+            || self.containers(workload).filter_map(|it| it.container.named_image()).any(queues_mail) && has_no_place()
     }
 }
 
 /// Whether a path is called as one with files that somebody would miss.
 pub(crate) fn names_data(path: &str) -> bool {
     path.split(|it: char| !it.is_alphanumeric()).any(|word| OF_DATA.contains(&word) || OF_QUEUES.contains(&word))
+}
+
+/// Whether the pods of a workload have volumes that outlive them, and all of these are for logs and backups.
+fn only_keeps_records(workload: WorkloadRef<'_>) -> bool {
+    let Some(PodTemplate { spec, .. }) = &workload.template else { return false };
+    let is_lasting = |mount: &&Mount| {
+        let volume = spec.volumes.iter().find(|it| it.name.known() == mount.volume.as_ref());
+        volume.is_none_or(|it| it.lasts() && !it.is_on_every_node())
+    };
+    let is_for_records = |path: &str| path.starts_with("/var/log") || OF_RECORDS.iter().any(|end| path.ends_with(end));
+    let mut lasting = spec.containers.iter().flat_map(|it| &it.mounts).filter(is_lasting).peekable();
+    lasting.peek().is_some() && lasting.all(|mount| is_for_records(mount.path.trim_end_matches('/')))
 }
 
 fn queues_mail(image: &str) -> bool {

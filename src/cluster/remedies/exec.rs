@@ -28,7 +28,13 @@ impl Cluster<'_> {
             self.advice_once_told(container).is_some() || self.is_exposed(container) && self.stops_too_early(container);
         // The next fix adds a delay, where one can.
         let gets_delay = || self.add_delay(container, self.thresholds().recommended_delay).is_some();
-        (!self.is_kept_for_siblings(process) && (!lacks_delay || gets_delay())).then(|| repair.risky_if(lacks_delay))
+        // Such a port may lead to any container of the pod.
+        let has_open_port = self
+            .services_of(container.workload)
+            .flat_map(|it| self.client_ports(it))
+            .any(|it| it.target_port().is_none());
+        (!self.is_kept_for_siblings(process) && (!lacks_delay || gets_delay()))
+            .then(|| repair.risky_if(lacks_delay || has_open_port))
     }
 }
 

@@ -19,7 +19,9 @@ impl Cluster<'_> {
     }
 
     /// The same for a finding whose help lets a budget hold pods that it does not hold today.
-    pub fn minding_stalls(&self, budget: Of<'_, Budget>, finding: Finding) -> Finding {
+    pub fn minding_stalls(&self, budget: Of<'_, Budget>, mut finding: Finding) -> Finding {
+        let is_untried = self.workloads_of_budget(budget).any(|it| self.has_open_count(it));
+        finding.repair = finding.repair.map(|repair| repair.risky_if(is_untried));
         let uncountable = self.uncountable(budget).filter(|_| !self.guards_only_daemons(budget));
         let counting =
             uncountable.map(|it| format!("{}: else it allows no eviction", self.counting_advice(budget, it)));

@@ -100,7 +100,7 @@ impl Cluster<'_> {
         if let Some(harm) = self.harm_once_served(whole) {
             (finding.help, finding.repair) = (finding.help.map(|help| format!("{help}; {harm}")), None);
         }
-        let pods = self.workload_of_autoscaler(autoscaler).and_then(|it| self.replicas_of(it).declared);
+        let pods = self.workload_of_autoscaler(autoscaler).map(|it| self.replicas_of(it).declared.unwrap_or(i64::MAX));
         let may_take_pods = autoscaler.max.known().is_none() && pods > Some(1);
         finding.repair = finding.repair.map(|repair| repair.risky_if(may_take_pods));
         finding

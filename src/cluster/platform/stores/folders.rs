@@ -58,7 +58,7 @@ impl Cluster<'_> {
         let covered =
             |path: &str| own.filter(|(image, own)| own.hides(path, image)).map(|(_, own)| own.folder.as_str());
         let is_used = |path: &str| home_beside(path).is_none() && covered(path).is_none();
-        let is_kept = |mount: &Mount| mount.volume.as_ref().and_then(volume_of).is_none_or(lasts);
+        let is_kept = |mount: &Mount| mount.volume.as_ref().and_then(volume_of).is_none_or(Volume::lasts);
         // Bitnami's charts mount the claim as `data` into an `emptyDir`.
         let holds_others = |outer: &Mount| {
             !is_kept(outer)
@@ -74,7 +74,7 @@ impl Cluster<'_> {
         };
         let used = mounts.clone().find(|mount| is_used(&mount.path) && !holds_others(mount) && !is_part(mount));
         let Some(mount) = used.or_else(|| mounts.next()) else {
-            let elsewhere = volumes.iter().any(|it| lasts(it) && !self.is_idle(container.workload, it))
+            let elsewhere = volumes.iter().any(|it| it.lasts() && !self.is_idle(container.workload, it))
                 || container.workload.claim_templates > 0;
             let missed = || official.and_then(|image| mounted_elsewhere(container, system, &image, volumes));
             return if elsewhere { missed().map_or(Data::Unknown, Data::Missed) } else { Data::Nowhere(None) };
@@ -82,7 +82,7 @@ impl Cluster<'_> {
         let volume = mount.volume.as_ref().and_then(volume_of);
         let covered = covered(&mount.path);
         let moved = own.filter(|(image, own)| own.was_at(&mount.path, image)).map(|_| "a folder for its version");
-        if volume.is_none_or(lasts)
+        if volume.is_none_or(Volume::lasts)
             && let Some(writes_to) = home_beside(&mount.path).or(covered).or(moved)
         {
             let may_be_told = names(container, &mount.path)
@@ -118,7 +118,7 @@ impl Cluster<'_> {
         };
         match volume.storage {
             _ if mount.by_pod => Data::Own,
-            _ if mount.read_only || system.saves_nothing(container) && lasts(volume) => Data::Unknown,
+            _ if mount.read_only || system.saves_nothing(container) && volume.lasts() => Data::Unknown,
             Storage::HostPath(_) if has_own_node() => Data::Own,
             Storage::Temporary => Data::Nowhere(Some(volume.place.place())),
             Storage::Files => Data::Unknown,
@@ -139,11 +139,6 @@ impl Cluster<'_> {
             }
         }
     }
-}
-
-/// Whether what is written to a volume outlives the pod.
-fn lasts(volume: &Volume) -> bool {
-    !matches!(volume.storage, Storage::Files | Storage::Temporary)
 }
 
 /// A volume that is mounted where others keep the data of such a server, and of which nothing tells the official image:
@@ -171,7 +166,7 @@ fn mounted_elsewhere<'c>(
     let has_options = words().any(may_name_it) || words().next().is_some_and(|first| first.starts_with("$("));
     let may_be_told = names(container, &mount.path) || has_settings(container) || container.env_from || has_options;
     let variable = system.variables.first().map(String::as_str);
-    (volume.is_none_or(lasts) && !may_be_told).then_some(Missed {
+    (volume.is_none_or(Volume::lasts) && !may_be_told).then_some(Missed {
         volume,
         mounted: &mount.path,
         writes_to,
