@@ -35,10 +35,12 @@ impl Cluster<'_> {
         self.store_in_pod(workload).is_some()
             || self.keeps_data_in_memory(workload)
             || workload.is_long_running() && self.may_lose_files(workload)
-            || self
-                .store_of(workload)
-                .is_some_and(|store| matches!(store.data, Data::Nowhere(_)) || only_keeps_records(workload))
-                && self.may_be_one_pod(workload)
+            || self.store_of(workload).is_some_and(|store| {
+                // The pods of a Deployment hardly ever copy their data from one another.
+                let is_for_itself = !store.expendable && workload.is_replicated() && !workload.is_stateful();
+                (matches!(store.data, Data::Nowhere(_)) || only_keeps_records(workload))
+                    && (is_for_itself || self.may_be_one_pod(workload))
+            })
     }
 
     /// Whether a second pod of a workload would have other data than the first, and seem to be its copy.
