@@ -91,6 +91,13 @@ impl PodSpec {
         let asked = self.node_terms.iter().flatten().filter(asks).filter_map(|it| it.key.known());
         self.node_selector.entries.iter().map(|label| &label.key).chain(asked)
     }
+
+    /// The values that it asks for there.
+    pub(crate) fn node_values(&self) -> impl Iterator<Item = &String> {
+        let asking = self.node_terms.iter().flatten().filter(|it| it.operator.known() == Some(&Operator::In));
+        let plain = self.node_selector.entries.iter().map(|label| &label.value);
+        plain.chain(asking.flat_map(|it| &it.values)).filter_map(Field::known)
+    }
 }
 
 /// One of `tolerations`. What is left out, or only known later, is empty.

@@ -132,7 +132,8 @@ impl Lost<'_> {
             return finding.help(format!("write `targetPort: {number}`, where `PORT` and a probe say that it listens"));
         }
         let mut fit = candidates.iter().filter(|it| !cluster.is_for_something_else(service, name, it));
-        let is_clear = candidates.len() > 1 && value.is_some() && !cluster.has_nameless_port(workload, protocol);
+        let has_choice = candidates.len() > 1 || candidates.iter().any(|it| cluster.may_listen_elsewhere(workload, it));
+        let is_clear = has_choice && value.is_some() && !cluster.has_nameless_port(workload, protocol);
         if let (Some(only), None, true) = (fit.next().and_then(|it| it.name.known()), fit.next(), is_clear) {
             return finding.help(format!("write `targetPort: {only}` if that is meant, or else the port's number"));
         }

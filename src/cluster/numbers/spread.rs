@@ -144,9 +144,10 @@ impl Cluster<'_> {
         &'c self,
         workload: WorkloadRef<'c>,
     ) -> impl Iterator<Item = &'c SpreadConstraint> {
-        self.strict_constraints(workload).filter(move |constraint| {
+        self.perhaps_strict_constraints(workload).filter(move |constraint| {
             let most = self.most_replicas(workload).map(|(most, _)| most).max(self.replicas_of(workload).declared);
-            ignores_taints(constraint) && most >= Some(4) && self.keeps_apart(workload).is_none()
+            let is_open = workload.replicas.is_unknown() || self.autoscalers_of(workload).any(|it| it.max.is_unknown());
+            ignores_taints(constraint) && (most >= Some(4) || is_open) && self.keeps_apart(workload).is_none()
         })
     }
 
@@ -158,12 +159,22 @@ impl Cluster<'_> {
 
     /// Whether a cluster with fewer zones or nodes than `minDomains` takes only `maxSkew` pods in each.
     pub(in crate::cluster) fn counts_on_domains(&self, workload: WorkloadRef<'_>) -> bool {
-        self.strict_constraints(workload).any(|constraint| constraint.min_domains.or(1) != Some(1))
+        self.perhaps_strict_constraints(workload).any(|constraint| constraint.min_domains.or(1) != Some(1))
     }
 
     fn strict_constraints<'c>(&'c self, workload: WorkloadRef<'c>) -> impl Iterator<Item = &'c SpreadConstraint> {
+        self.perhaps_strict_constraints(workload).filter(|it| !it.when_unsatisfiable.is_unknown())
+    }
+
+    fn perhaps_strict_constraints<'c>(
+        &'c self,
+        workload: WorkloadRef<'c>,
+    ) -> impl Iterator<Item = &'c SpreadConstraint> {
         let all = self.template_of(workload).into_iter().flat_map(|template| &template.spec.spread);
-        all.filter(|constraint| constraint.when_unsatisfiable.known().is_some_and(|when| when == "DoNotSchedule"))
+        all.filter(|it| {
+            it.when_unsatisfiable.is_unknown()
+                || it.when_unsatisfiable.known().is_some_and(|when| when == "DoNotSchedule")
+        })
     }
 
     fn uncounted<'c>(

@@ -150,6 +150,19 @@ impl Cluster<'_> {
         })
     }
 
+    /// Where they take one whose number is only known later.
+    pub(in crate::cluster) fn open_host_port(&self, workload: WorkloadRef<'_>) -> Option<Span> {
+        let containers = self.containers(workload).chain(self.native_sidecars(workload));
+        containers.flat_map(|it| &it.container.ports).find(|port| port.host_port.is_unknown())?.host_port.place()
+    }
+
+    /// Whether they may be reached at the address of their node: on its network, or by a port of it.
+    pub(in crate::cluster) fn listens_on_node(&self, workload: WorkloadRef<'_>) -> bool {
+        self.template_of(workload).is_some_and(|it| it.spec.host_network.known() == Some(&true))
+            || self.host_port(workload).is_some()
+            || self.open_host_port(workload).is_some()
+    }
+
     /// Whether a node is made for a pod of a workload that finds none: it asks for those of Karpenter, or for a GPU that these have.
     pub fn gets_new_nodes(&self, workload: WorkloadRef<'_>) -> bool {
         self.template_of(workload).is_some_and(|template| {

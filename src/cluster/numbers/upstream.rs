@@ -65,7 +65,8 @@ impl Cluster<'_> {
         let apart = words().zip(words().skip(1)).filter(|(flag, _)| *flag == "--upstream").map(|(_, value)| value);
         let flags = words().filter(|word| word.starts_with("--upstream")).chain(apart);
         let variables = front.env.iter().filter(|it| it.name.contains("UPSTREAM")).filter_map(|it| it.value.as_deref());
-        let (told, passes): (Vec<_>, _) = (flags.chain(variables).collect(), self.passes_of(front));
+        let told: Vec<_> = flags.chain(variables).filter(|text| !hides_address(text)).collect();
+        let passes = self.passes_of(front);
         let is_of_other =
             |text: &&str| text.contains("unix:") || local_ports(text).any(|port| port.is_none_or(|it| !has(front, it)));
         let is_guessed = || told.is_empty() && passes.is_empty() && looks_like_upstream(behind, front);
@@ -115,6 +116,11 @@ fn looks_like_upstream(container: ContainerRef<'_>, proxy: ContainerRef<'_>) -> 
         proxy.mounts.iter().filter(|it| !["/etc/localtime", "/tmp"].contains(&&*it.path) && !it.is_for_credentials());
     let shares = served.any(|it| container.mounts.iter().any(|own| it.volume == own.volume));
     container.takes_a_proxy() || !shares && (is_asked || container.ports.iter().any(is_for_requests))
+}
+
+/// Whether a word has no address in it, or a variable for all of one.
+fn hides_address(word: &str) -> bool {
+    word == "--upstream" || word.trim_start_matches("--upstream=").starts_with('$')
 }
 
 fn is_proxy(container: ContainerRef<'_>) -> bool {

@@ -7,6 +7,7 @@ use serde::Deserialize;
 
 use super::data::{SELF_CONTAINED, holds, rows};
 use super::image::{Image, is_sidecar, name_and_words};
+use super::mounted::value_of;
 use crate::cluster::{Cluster, ContainerRef, WorkloadRef};
 use crate::model::{Container, EnvVar, PodTemplate, PortRef, ServicePort, Spanned, Storage, Volume};
 use crate::source::Span;
@@ -15,6 +16,8 @@ use crate::source::Span;
 pub(crate) const BY_COMMENT: &str = "a comment wants one pod only";
 /// Another reason for that.
 pub(crate) const BY_CHART: &str = "the chart refuses more than one pod";
+/// And another.
+const BY_OPEN_SWITCH: &str = "a value that is not in sight decides whether it has to be alone";
 
 /// Flags and variables by which controllers elect a leader, as letters alone.
 const ELECTION: &[&str] = &["leaderelect", "enableleaderelection", "leaderelection", "leaderelectionenabled"];
@@ -135,8 +138,10 @@ impl Cluster<'_> {
             Some((device?.place.place(), "a device of its node may belong to one pod"))
         };
         let network = || {
-            let shared = template.spec.host_network.set().filter(|shared| shared.value)?;
-            self.services_of(workload).next().map(|_| (shared.place(), "its port on the node belongs to one pod"))
+            let shared = &template.spec.host_network;
+            let is_asked = shared.or(false) != Some(false) && self.services_of(workload).next().is_some();
+            let place = shared.place().filter(|_| is_asked).or_else(|| self.open_host_port(workload))?;
+            Some((place, "its port on the node belongs to one pod"))
         };
         let controller = || {
             let manager = self.containers(workload).find(|it| is_manager(it.container) || is_operator(*it))?;
@@ -166,6 +171,7 @@ impl Cluster<'_> {
             let mut variables = self.containers(workload).flat_map(|container| self.mapped_variables(container));
             variables.find_map(|(place, name, value)| Some((place, sign_in_variable(name, value)?)))
         };
+        let open = || Some((self.containers(workload).find_map(|it| self.open_switch(it))?, BY_OPEN_SWITCH));
         self.containers(workload)
             .find_map(sign_in)
             .or_else(mapped)
@@ -177,6 +183,22 @@ impl Cluster<'_> {
             .or_else(controller)
             .or_else(clock)
             .or_else(bot)
+            .or_else(open)
+    }
+
+    /// Where a flag or a variable decides whether a program has to be alone, and only the cluster knows its value.
+    fn open_switch(&self, container: ContainerRef<'_>) -> Option<Span> {
+        let decides = |name: &str| {
+            name == "SESSION_DRIVER"
+                || elects(name, "false").is_some()
+                || has_part(name, CLOCKS) && has_part(name, &["enable", "enabled"])
+        };
+        let is_open = |word: &str| word.contains("=$") && election_by_flag(word).is_some();
+        let variables = self.written_variables(container);
+        let variable = variables
+            .iter()
+            .find(|it| it.text.is_none() && decides(it.name) && value_of(&variables, it.name).is_none());
+        variable.map(|it| it.place).or_else(|| container.words().flatten().any(is_open).then(|| container.title()))
     }
 
     /// Whether a new pod changes the schema of its database when it starts, with which an old one may not work.
@@ -358,7 +380,8 @@ fn state_in(container: ContainerRef<'_>) -> Option<(Span, &'static str)> {
     const OWN_DATA: &str = "it may keep data of its own";
     let own = container.container;
     let words = || own.words().flatten().flat_map(str::split_whitespace);
-    if let Some(variable) = own.env.iter().find(|variable| variable.value.as_deref().is_some_and(is_embedded)) {
+    let names_one = |it: &&EnvVar| it.value.as_deref().map_or_else(|| it.name.contains("SQLITE"), is_embedded);
+    if let Some(variable) = own.env.iter().find(names_one) {
         return Some((variable.place, OWN_DATABASE));
     }
     if words().any(is_embedded) {

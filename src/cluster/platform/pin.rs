@@ -116,7 +116,7 @@ impl Cluster<'_> {
             Storage::HostPath(path) if begins(path, &["/etc/", "/usr/"]) && !volume.is_on_every_node() => Some(path),
             _ => None,
         });
-        let has_address = spec.host_network.known() == Some(&true) || self.host_port(workload).is_some();
+        let has_address = self.listens_on_node(workload);
         let folder = folder.map(|path| format!("once other nodes have the same files in `{path}`"));
         folder.or_else(|| has_address.then(|| "once no client counts on the address of that node".to_owned()))
     }

@@ -70,10 +70,7 @@ impl Cluster<'_> {
 
     /// Whether clients from outside come to the pod of each node by that node's own ports, and by no Service.
     pub fn is_reached_by_node(&self, workload: WorkloadRef<'_>) -> bool {
-        let shares_network = self.template_of(workload).is_some_and(|it| it.spec.host_network.known() == Some(&true));
-        workload.is_per_node()
-            && (shares_network || self.host_port(workload).is_some())
-            && self.services_of(workload).all(|service| self.is_inside(service))
+        self.is_node_agent(workload) && self.services_of(workload).all(|service| self.is_inside(service))
     }
 
     /// Whether there is never a second pod behind a Service that could answer in place of the first.
@@ -219,9 +216,7 @@ impl Cluster<'_> {
     /// Whether a workload is an agent on its node's network, or on a port of it: clients call the node, which is drained
     /// as a whole.
     pub fn is_node_agent(&self, workload: WorkloadRef<'_>) -> bool {
-        let host_network = self.template_of(workload).map(|template| &template.spec.host_network);
-        let shares = host_network.is_some_and(|field| field.known() == Some(&true));
-        workload.is_per_node() && (shares || self.host_port(workload).is_some())
+        workload.is_per_node() && self.listens_on_node(workload)
     }
 
     /// Whether a Service means a workload with the traffic that it sends, and does not only select it by mistake.

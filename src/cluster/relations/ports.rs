@@ -256,6 +256,23 @@ impl Cluster<'_> {
             .then_some(told)
     }
 
+    /// Whether that may be so: its `PORT` is out of sight, and its probes ask no port that it declares.
+    pub fn may_listen_elsewhere(&self, workload: WorkloadRef<'_>, port: &ContainerPort) -> bool {
+        let container = self.containers(workload).find(|it| it.ports.iter().any(|own| own.span == port.span));
+        container.is_some_and(|it| {
+            let is_other = |action: &Action| match action {
+                Action::HttpGet { port, .. } | Action::TcpSocket { port } => {
+                    let number = port.known().filter(|asked| matches!(asked, PortRef::Number(_)));
+                    Some(number.is_some_and(|asked| !it.ports.iter().any(|own| is_port(own, asked))))
+                }
+                _ => None,
+            };
+            let mut asked = it.probes().filter_map(|probe| is_other(probe.action.as_ref()?)).peekable();
+            let is_hidden = it.env.iter().rfind(|it| it.name == "PORT").map_or(it.env_from, |it| it.value.is_none());
+            is_hidden && asked.peek().is_some() && asked.all(|is_other| is_other)
+        })
+    }
+
     /// Whether a port of the pods is for something else than what a Service asks for by a name: by what the two are called, or
     /// because another port leads there already: of the Service, or of one that does not open it to the outside.
     pub fn is_for_something_else(&self, service: Of<'_, Service>, name: &str, port: &ContainerPort) -> bool {

@@ -63,10 +63,11 @@ fn is_of_controller(service: Of<'_, Service>) -> bool {
 impl Cluster<'_> {
     /// The webhooks that pods have to pass which answer them, and which refuse what nobody answers for.
     pub fn self_blocking_webhooks(&self) -> impl Iterator<Item = SelfBlocking<'_>> {
-        self.self_blocking(&self.spoken_of.others)
+        self.self_blocking(&self.spoken_of.others).filter(|it| !it.webhook.namespace.is_unknown())
     }
 
-    /// Whether no pod of a workload starts once all are gone, as it has to pass their webhook.
+    /// Whether no pod of a workload starts once all are gone, as it has to pass their webhook. A namespace that is only known
+    /// later is taken for none that the webhook names.
     pub(in crate::cluster) fn blocks_itself(&self, workload: WorkloadRef<'_>) -> bool {
         let find = || self.self_blocking(&self.all.others).map(|it| it.workload.id).collect();
         self.blocked_by_webhooks.get_or_init(find).contains(&workload.id) && !self.has_running_peer(workload)
@@ -87,7 +88,7 @@ impl Cluster<'_> {
                     return None;
                 }
                 let workload = self.answers(configuration, webhook)?;
-                let namespace = webhook.namespace.known()?;
+                let namespace = webhook.namespace.known().map_or("", String::as_str);
                 let has_node = self.template_of(workload).is_some_and(|it| !it.spec.node_name.is_absent());
                 let is_blocked = !(at_binding && has_node) && self.must_pass(webhook, workload, namespace);
                 is_blocked.then(|| {
@@ -155,9 +156,10 @@ impl Cluster<'_> {
 
     /// The Service that a webhook asks.
     fn asked<'c>(&'c self, from: Of<'c, Vec<Webhook>>, webhook: &'c Webhook) -> Option<Of<'c, Service>> {
-        let (name, namespace) = (webhook.service.known()?, webhook.namespace.known()?);
+        let (name, namespace) =
+            (webhook.service.known().filter(|_| !webhook.namespace.is_absent())?, webhook.namespace.known());
         let services = self.linked(self.lookup().named(name), service).filter(|service| {
-            let there = service.object.namespace().is_none_or(|written| written == namespace);
+            let there = service.object.namespace().zip(namespace).is_none_or(|(written, asked)| written == asked);
             service.object.name() == name && there && self.distance(service.object, from.object) <= Distance::Near
         });
         services.min_by_key(|service| self.distance(service.object, from.object))

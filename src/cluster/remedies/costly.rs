@@ -66,8 +66,10 @@ impl Cluster<'_> {
         let has_no_copy = || is_alone || !workload.is_stateful() && has_state();
         let has_no_place = || !self.has_data(workload) || only_keeps_records(workload);
         let is_lost = |mount: &Mount| {
-            let is_for_data = speaks_of(mount, OF_DATA) || mount.path.starts_with("/var/lib/") && has_state();
-            is_for_data && has_no_copy() || speaks_of(mount, OF_QUEUES)
+            let may_be_for_data = speaks_of(mount, OF_DATA)
+                || mount.path.is_empty()
+                || mount.path.starts_with("/var/lib/") && has_state();
+            may_be_for_data && has_no_copy() || speaks_of(mount, OF_QUEUES)
         };
         self.template_of(workload).is_some_and(|pod| temporary_mounts(pod).any(is_lost))
             || is_alone && self.autoscalers_of(workload).next().is_none() && has_no_place() && has_state()

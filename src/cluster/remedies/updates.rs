@@ -361,16 +361,16 @@ impl Cluster<'_> {
         /// 16 GiB, in thousandths of a byte.
         const MUCH: i64 = (16 << 30) * 1000;
         let has_own_nodes = || {
-            let pools = self.template_of(workload).into_iter().flat_map(|it| &it.spec.node_selector.entries);
+            let mut pools = self.template_of(workload).into_iter().flat_map(|it| it.spec.node_values());
             let is_called_so = |pool: &String| format!("{}-", workload.object.name()).starts_with(&format!("{pool}-"));
-            pools.filter_map(|label| label.value.known()).any(is_called_so) && self.fixed_replicas(workload) == Some(1)
+            pools.any(is_called_so) && self.may_be_one_pod(workload)
         };
         let mut requests = self.containers(workload).flat_map(|container| &container.container.requests);
         requests.any(|request| match &*request.resource {
             "memory" => request.thousandths >= MUCH || has_own_nodes(),
             // A node sets aside as many as its pods need.
             other => other.starts_with("hugepages-") && request.thousandths > 0,
-        })
+        }) || self.containers(workload).any(|it| it.has_unknown_resources) && has_own_nodes()
     }
 
     /// How a rolling update that may stop all pods leaves one: in words, and as a change.
