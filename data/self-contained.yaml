@@ -11,6 +11,7 @@
 - {name: azurite, source: "https://github.com/Azure/Azurite"}
 - {name: cassandra, source: "https://github.com/docker-library/docs/blob/005e14928067297469820349a57c116266e174d5/cassandra/content.md"}
 - {name: chroma, source: "https://github.com/amikos-tech/chromadb-chart/issues/70"}
+- {name: collabora/code, source: "https://github.com/CollaboraOnline/online/pull/5012"}
 - {name: configurable-http-proxy, source: "https://github.com/jupyterhub/jupyterhub/issues/1932"}
 - {name: consul, source: "https://github.com/docker-library/docs/blob/0ae36885f70c6b2c9cec9447aea87c58ac376e3c/consul/content.md"}
 - {name: couchdb, source: "https://github.com/docker-library/docs/blob/111a030b1ec3864ddbb833550b90fb695ec1b6d6/couchdb/content.md"}
@@ -21,13 +22,16 @@
 - {name: dynamodb-local, source: "https://docs.aws.amazon.com/amazondynamodb/latest/developerguide/DynamoDBLocal.html"}
 - {name: eclipse-mosquitto, source: "https://github.com/eclipse-mosquitto/mosquitto/issues/1347"}
 - {name: emqx, source: "https://docs.emqx.com/en/emqx/latest/deploy/cluster/create-cluster.html"}
+- {name: etherpad, source: "https://github.com/ether/etherpad/issues/3680"}
 - {name: flower, source: "https://flower.readthedocs.io/en/latest/config.html#persistent"}
 - {name: forgejo, source: "https://code.forgejo.org/forgejo-helm/forgejo-helm/src/branch/main/docs/ha-setup.md"}
+- {name: frps, source: "https://github.com/fatedier/frp/issues/3112"}
 - {name: ghost, source: "https://ghost.org/docs/faq/clustering-sharding-multi-server/"}
 - {name: gitea, source: "https://docs.gitea.com/"}
 - {name: gitlab-ce, source: "https://docs.gitlab.com/install/docker/installation/"}
 - {name: gitlab-ee, source: "https://docs.gitlab.com/install/docker/installation/"}
 - {name: gogs, source: "https://github.com/gogs/gogs/issues/5758"}
+- {name: gotify/server, source: "https://github.com/gotify/server/issues/521"}
 - {name: grafana, source: "https://grafana.com/docs/grafana/latest/setup-grafana/set-up-for-high-availability/"}
 - {name: grafana-enterprise, source: "https://grafana.com/docs/grafana/latest/setup-grafana/set-up-for-high-availability/"}
 - {name: grafana-oss, source: "https://grafana.com/docs/grafana/latest/setup-grafana/set-up-for-high-availability/"}
@@ -35,8 +39,11 @@
 - {name: headscale, source: "https://github.com/juanfont/headscale/issues/100"}
 - {name: hedgedoc, source: "https://github.com/hedgedoc/hedgedoc/issues/5524"}
 - {name: jaeger, source: "https://github.com/jaegertracing/jaeger/blob/main/cmd/jaeger/internal/all-in-one.yaml"}
+- {name: jicofo, source: "https://github.com/jitsi/jicofo/issues/296"}
+- {name: jitsi/prosody, source: "https://github.com/jitsi/jicofo/issues/296"}
 - {name: jupyterhub, source: "https://github.com/jupyterhub/jupyterhub/issues/1932"}
 - {name: jupyterhub/k8s-hub, source: "https://github.com/jupyterhub/jupyterhub/issues/1932"}
+- {name: keel, source: "https://github.com/keel-hq/keel/blob/master/cmd/keel/main.go"}
 - {name: keycloak, source: "https://www.keycloak.org/server/caching"}
 - {name: localstack, source: "https://docs.localstack.cloud/aws/developer-tools/snapshots/persistence/"}
 - {name: loki, source: "https://grafana.com/docs/loki/latest/get-started/deployment-modes/"}
@@ -47,6 +54,7 @@
 - {name: metallb-controller, source: "https://github.com/metallb/metallb/issues/2226"}
 - {name: metallb/controller, source: "https://github.com/metallb/metallb/issues/2226"}
 - {name: milvus, source: "https://milvus.io/docs/scale-standalone.md"}
+- {name: minecraft-server, source: "https://github.com/itzg/minecraft-server-charts/pull/97"}
 - {name: mlflow, source: "https://mlflow.org/docs/latest/self-hosting/"}
 - {name: n8n, source: "https://docs.n8n.io/deploy/host-n8n/configure-n8n/scaling/enable-queue-mode/"}
 - {name: nats, source: "https://docs.nats.io/running-a-nats-service/configuration/clustering.md"}

@@ -7,6 +7,8 @@
 - {name: dagster-daemon, words: [run], why: Dagster may have one daemon, source: "https://docs.dagster.io/deployment/overview"}
 - {name: deploy.master.Master, why: without ZooKeeper each Spark master leads a cluster, source: "https://spark.apache.org/docs/latest/spark-standalone.html#standby-masters-with-zookeeper"}
 - {name: flink, words: [jobmanager, standalone-job], why: without high availability each JobManager leads a cluster, source: "https://github.com/apache/flink/blob/master/docs/content/docs/deployment/ha/overview.md"}
+- {name: gatus, why: each Gatus sends every alert, source: "https://github.com/TwiN/gatus/issues/421"}
+- {name: lighthouse, words: [vc, validator_client], why: two validators with one key lose their stake, source: "https://github.com/sigp/lighthouse/blob/stable/book/src/advanced_redundancy.md"}
 - {name: litestream, words: [replicate], why: "SQLite's file is for one pod", source: "https://litestream.io/guides/kubernetes/"}
 - {name: locust, words: [--master], why: "Locust's workers know one master", source: "https://docs.locust.io/en/2.0.0/running-locust-distributed.html"}
 - {name: sealed-secrets-controller, why: the controller of sealed secrets is made for one pod, source: "https://github.com/bitnami/sealed-secrets/issues/1646"}
