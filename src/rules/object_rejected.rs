@@ -214,6 +214,9 @@ fn finding(cluster: &Cluster, workload: WorkloadRef<'_>, rejection: &Rejection<'
                 None if cluster.has_stray_field(workload, "volumes") => {
                     finding.help("move `volumes` to where `containers` is: where it stands, it does not count")
                 }
+                None if cluster.lacks_volume_as_others(workload, name) => finding
+                    .help(format!("add `{name}` to `volumes`, unless a program does: the Pods beside it lack it, too"))
+                    .severity(Severity::Info),
                 None if workload.is_stateful() => finding.help(format!(
                     "add `{name}` to `volumes` or `volumeClaimTemplates`, or remove this item if it is for no data"
                 )),

@@ -1,6 +1,8 @@
-//! Manifests with some fields of an object that the cluster has already.
+//! Manifests with some fields of an object: the cluster has the others already, or a program adds them.
 
-use crate::cluster::Cluster;
+use std::collections::BTreeSet;
+
+use crate::cluster::{Cluster, WorkloadRef};
 use crate::finding::Subject;
 use crate::model::{Body, WorkloadKind};
 
@@ -29,5 +31,23 @@ impl Cluster<'_> {
                 || is_bare && self.purposes.is_called_sample(object.span)
                 || says("kustomize.toolkit.fluxcd.io/ssa", "merge")
                 || says("argocd.argoproj.io/sync-options", "validate=false"))
+    }
+
+    /// Whether a bare Pod lacks a volume as those of several other programs in its folder do. Nobody writes so many without
+    /// trying one, so a portal or a webhook adds it.
+    pub fn lacks_volume_as_others(&self, pod: WorkloadRef<'_>, volume: &str) -> bool {
+        const SEVERAL: usize = 4;
+        /// Each of very many may ask.
+        const MOST: usize = 256;
+        let lacks = |it: &WorkloadRef<'_>| {
+            let has_it = |name: Option<&String>| name.is_some_and(|name| name == volume);
+            it.kind == WorkloadKind::Pod
+                && self.relations.scope.share_folder(it.object, pod.object)
+                && self.containers(*it).any(|it| it.volumes.iter().any(|name| name.value == volume))
+                && !self.template_of(*it).is_some_and(|it| it.spec.volumes.iter().any(|it| has_it(it.name.known())))
+        };
+        let near = self.workload_ids_near_in_any_order(pod.object).take(MOST).filter_map(|id| self.workload(id));
+        let programs = near.filter(lacks).filter_map(|it| self.main_container(it)?.container.image_name());
+        pod.kind == WorkloadKind::Pod && programs.collect::<BTreeSet<_>>().len() >= SEVERAL
     }
 }
