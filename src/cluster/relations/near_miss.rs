@@ -1,5 +1,6 @@
 //! What a selector that matches nothing was probably meant to match.
 
+use super::exposure::declares;
 use super::scope::agreement;
 use super::select::{Match, matches, meets};
 use crate::cluster::platform::data::{PODLESS_KINDS, holds};
@@ -147,10 +148,23 @@ impl Cluster<'_> {
                     let is_for_it = same_name
                         || service.object.name() != wanted
                             && is_other_way(service.object.name(), workload.object.name());
-                    is_sure || is_for_it && similar || (alone || is_slip) && (same_name || similar && !made_by_operator)
+                    is_sure
+                        || is_for_it && similar
+                        || (alone || is_slip) && (same_name || similar && !made_by_operator)
+                        || alone && !made_by_operator && self.is_written_for(service, workload)
                 }
             }
         })
+    }
+
+    /// Whether a Service stands beside a workload, leads to its ports, and is called after it, as `shop-svc` is after
+    /// `shop-deployment`.
+    fn is_written_for(&self, service: Of<'_, Service>, workload: WorkloadRef<'_>) -> bool {
+        let (own, its) = (without_kind(service.object.name()), without_kind(workload.object.name()));
+        (own == its && !own.is_empty() || says_more(own, its))
+            && self.are_side_by_side(service.object, workload.object)
+            && !service.ports.is_empty()
+            && service.ports.iter().all(|port| self.containers(workload).any(|it| declares(it, port)))
     }
 
     /// Whether a Service certainly selects no pod of these manifests, and nothing else is known to make some for it.
