@@ -20,7 +20,10 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
             true => "the job has failed for good",
             false => "its work begins anew",
         };
-        let minutes = deadline.value / 60;
+        let time = match deadline.value / 60 {
+            minutes @ 120.. if minutes % 60 == 0 => format!("{} h", minutes / 60),
+            minutes => format!("{minutes} min"),
+        };
         let place = deadline.place();
         let anew = if cluster.is_unchangeable(workload.subject()) {
             "; the pods of a Job that exists cannot be changed"
@@ -35,7 +38,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         let mut finding = Finding::at(
             place,
             format!(
-                "{} may run for {minutes} min, and a drain of its node gives it {} s: then {then}",
+                "{} may run for {time}, and a drain of its node gives it {} s: then {then}",
                 workload.title(),
                 grace.seconds
             ),
@@ -54,7 +57,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
             let limit = workload.backoff_limit.place().unwrap_or(place);
             finding = finding.because(limit, "no second try");
             // Who starts it by hand looks after it.
-            if !workload.is_started_by_hand() && !comes_again {
+            if !workload.is_started_by_hand() && !comes_again && !cluster.is_session(workload) {
                 finding = finding.severity(Severity::Warning);
             }
         }

@@ -5,6 +5,10 @@ use crate::repair::Repair;
 use crate::source::Span;
 use crate::words::{all_pods, count};
 
+/// Images whose makers want them replaced on all nodes at once. New managers of Longhorn wait until all old ones are gone.
+/// Source: longhorn/charts issue 245, kubernetes-sigs/dra-driver-nvidia-gpu pull request 616.
+const ALL_AT_ONCE: &[&str] = &["dra-driver-nvidia-gpu", "k8s-dra-driver-gpu", "longhorn-manager"];
+
 pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
     for workload in cluster.workloads().filter(|workload| !cluster.only_waits(*workload)) {
         if workload.is_per_node() {
@@ -68,9 +72,9 @@ fn cause(workload: WorkloadRef<'_>, numbers: &RolloutNumbers) -> (Span, String) 
 fn all_nodes(cluster: &Cluster, workload: WorkloadRef<'_>) -> Option<Finding> {
     let amount = workload.strategy.rolling.as_ref()?.max_unavailable.set()?;
     let all = matches!(amount.value, Amount::Percent(100));
-    // New managers of Longhorn wait until all old ones are gone. Source: longhorn/charts issue 245.
     let has_to = || {
-        cluster.containers(workload).any(|it| it.named_image().is_some_and(|image| image.contains("longhorn-manager")))
+        let mut images = cluster.containers(workload).filter_map(|it| it.container.named_image());
+        images.any(|image| ALL_AT_ONCE.iter().any(|name| image.contains(name)))
     };
     (all && cluster.strategy_of(workload) == StrategyKind::Rolling && !has_to()).then(|| {
         let finding = Finding::at(
