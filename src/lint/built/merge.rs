@@ -137,7 +137,8 @@ impl Project<'_> {
                     Some(noted(help, &format!("only for these values: {others} may not bear it")));
             } else if is_chart && is_edit && names.len() < few {
                 let others = count(built.of - names.len(), "other rendering");
-                diagnostic.finding.help = Some(noted(help, &format!("{others} may need this line as it is")));
+                diagnostic.finding.help =
+                    Some(noted(help, &format!("only for these values: {others} may need this line as it is")));
             } else if names.len() < built.of && !is_chart && names.iter().all(|name| lies_in(file, name)) {
                 // The file is in that folder already.
                 diagnostic.finding.repair = None;
