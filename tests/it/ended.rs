@@ -360,3 +360,28 @@ fn one_order_is_enough_where_flux_has_committed_it() {
         assert_blocks(here, severity, place);
     }
 }
+
+#[test]
+fn an_old_database_is_in_use_unless_no_cluster_takes_its_folder() {
+    let database = "apiVersion: apps/v1
+kind: Deployment
+metadata: {name: books}
+spec:
+  selector: {matchLabels: {app: books}}
+  template:
+    metadata: {labels: {app: books}}
+    spec:
+      volumes: [{name: data, hostPath: {path: /srv/books}}]
+      containers: [{name: db, image: 'mongo:6', volumeMounts: [{name: data, mountPath: /data/db}]}]
+";
+    for (outdated, severity) in [("books", "info"), ("till", "error")] {
+        let folder = tempfile::tempdir().unwrap();
+        let here = folder.path();
+        git(here, &["init", "--quiet"]);
+        work_on(here, "apps/books/all.yaml", database, &[1500]);
+        work_on(here, &format!("apps/{outdated}/ingress.yaml"), INGRESS, &[1400]);
+        work_on(here, "apps/shop/all.yaml", BUDGET, &[300, 50, 20, 5]);
+        let said = String::from_utf8(lameduck(here, &["--output-format=concise"]).output().unwrap().stdout).unwrap();
+        assert!(said.contains(&format!("{severity}[shared-data-folder]")), "{said}");
+    }
+}

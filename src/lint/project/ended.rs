@@ -1,6 +1,7 @@
 //! Projects that ended, or never got past a draft: nobody relies on them. What is wrong there was often right when somebody
 //! last looked.
 
+use std::cell::LazyCell;
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::Group;
@@ -12,6 +13,7 @@ use crate::finding::Severity;
 use crate::lint::File;
 use crate::lint::worlds::Worlds;
 use crate::lint::worlds::paths::folder_of;
+use crate::model::served;
 use crate::report::Diagnostic;
 use crate::rule;
 use crate::source::{Source, SourceId, Sources};
@@ -99,6 +101,14 @@ fn is_draft(days: &BTreeSet<Date>, most: usize, settled: Date) -> bool {
     days.len() <= most && last.days_before(NEW) <= *first && *last < settled
 }
 
+/// Whether a file has an object in a version of the API that went with Kubernetes 1.22, or before.
+fn has_removed_kind(file: &File) -> bool {
+    file.objects.iter().any(|object| {
+        let mut versions = served(&object.kind).into_iter().flat_map(|it| it.versions);
+        versions.any(|it| it.name == object.api_version.value && it.minors.1.is_some_and(|gone| gone <= 22))
+    })
+}
+
 /// Makes an info of each finding in such a project, unless somebody names the version of Kubernetes. What is refused is so
 /// in a draft, too, for whoever does as its documents say.
 pub(super) fn settle(
@@ -139,10 +149,22 @@ pub(super) fn settle(
         let mut folders = appliers(it.finding.span.source).into_iter().chain([folder_of(location(it))]);
         worlds.is_some_and(|worlds| folders.any(|folder| worlds.is_among_delivered(folder)))
     };
+    let outdated = LazyCell::new(|| {
+        let outdated = files.iter().flatten().filter(|file| has_removed_kind(file));
+        outdated.map(|file| folder_of(file.source.location())).collect::<BTreeSet<_>>()
+    });
+    // Beside what no cluster takes any more, a database is as little in use.
+    let is_database = |it: &Diagnostic| {
+        it.rule.id == COSTS_DATA
+            && match users.get(&it.finding.span.source) {
+                Some(worlds) => !worlds.iter().all(|world| has_removed_kind(&world.file)),
+                None => !outdated.contains(folder_of(location(it))),
+            }
+    };
     let is_given_up = |file: &&str| repositories.is_some_and(|all| all.is_given_up(file));
     let question = Question {
         given_up: asked.iter().map(|it| location(it)).filter(is_given_up).collect(),
-        steady: asked.iter().filter(|it| it.rule.id == COSTS_DATA || is_delivered(it)).map(|it| location(it)).collect(),
+        steady: asked.iter().filter(|it| is_database(it) || is_delivered(it)).map(|it| location(it)).collect(),
         refused: asked.iter().filter(|it| is_refused(it)).map(|it| location(it)).collect(),
         files: asked.iter().map(|diagnostic| (location(diagnostic), diagnostic.finding.span.source)).collect(),
         appliers: &appliers,
