@@ -151,17 +151,17 @@ impl Cluster<'_> {
                     is_sure
                         || is_for_it && similar
                         || (alone || is_slip) && (same_name || similar && !made_by_operator)
-                        || alone && !made_by_operator && self.is_written_for(service, workload)
+                        || alone && !made_by_operator && self.is_written_for(service, workload, actual.is_none())
                 }
             }
         })
     }
 
     /// Whether a Service stands beside a workload, leads to its ports, and is called after it, as `shop-svc` is after
-    /// `shop-deployment`.
-    fn is_written_for(&self, service: Of<'_, Service>, workload: WorkloadRef<'_>) -> bool {
+    /// `shop-deployment`. `shop-web` is for another part where the pods have another value for its label.
+    fn is_written_for(&self, service: Of<'_, Service>, workload: WorkloadRef<'_>, lacks_label: bool) -> bool {
         let (own, its) = (without_kind(service.object.name()), without_kind(workload.object.name()));
-        (own == its && !own.is_empty() || says_more(own, its))
+        (own == its && !own.is_empty() || lacks_label && says_more(own, its))
             && self.are_side_by_side(service.object, workload.object)
             && !service.ports.is_empty()
             && service.ports.iter().all(|port| self.containers(workload).any(|it| declares(it, port)))
