@@ -248,7 +248,7 @@ impl Cluster<'_> {
 
     /// Where a container listens in place of a port that it declares: `PORT` names another one, and only that is probed.
     pub fn listens_instead(&self, workload: WorkloadRef<'_>, port: &ContainerPort) -> Option<i64> {
-        let container = self.containers(workload).find(|it| it.ports.iter().any(|own| own.span == port.span))?;
+        let container = self.container_with(workload, port)?;
         let told = container.told_port()?;
         let own = [PortRef::Number(*port.port.known()?), PortRef::Name(port.name.known()?.clone())];
         let is_declared = container.ports.iter().any(|it| it.port.known() == Some(&told));
@@ -258,19 +258,22 @@ impl Cluster<'_> {
 
     /// Whether that may be so: its `PORT` is out of sight, and its probes ask no port that it declares.
     pub fn may_listen_elsewhere(&self, workload: WorkloadRef<'_>, port: &ContainerPort) -> bool {
-        let container = self.containers(workload).find(|it| it.ports.iter().any(|own| own.span == port.span));
-        container.is_some_and(|it| {
-            let is_other = |action: &Action| match action {
-                Action::HttpGet { port, .. } | Action::TcpSocket { port } => {
-                    let number = port.known().filter(|asked| matches!(asked, PortRef::Number(_)));
-                    Some(number.is_some_and(|asked| !it.ports.iter().any(|own| is_port(own, asked))))
-                }
+        let Some(container) = self.container_with(workload, port) else { return false };
+        let variable = container.env.iter().rfind(|it| it.name == "PORT");
+        let is_hidden = variable.map_or(container.env_from, |it| it.value.is_none());
+        let asked = || {
+            container.probes().filter_map(|probe| match &probe.action.as_ref()?.value {
+                Action::HttpGet { port, .. } | Action::TcpSocket { port } => Some(port),
                 _ => None,
-            };
-            let mut asked = it.probes().filter_map(|probe| is_other(probe.action.as_ref()?)).peekable();
-            let is_hidden = it.env.iter().rfind(|it| it.name == "PORT").map_or(it.env_from, |it| it.value.is_none());
-            is_hidden && asked.peek().is_some() && asked.all(|is_other| is_other)
-        })
+            })
+        };
+        let is_undeclared =
+            |it: &PortRef| matches!(it, PortRef::Number(_)) && !container.ports.iter().any(|own| is_port(own, it));
+        is_hidden && asked().next().is_some() && asked().all(|it| it.known().is_some_and(is_undeclared))
+    }
+
+    fn container_with<'c>(&'c self, workload: WorkloadRef<'c>, port: &ContainerPort) -> Option<ContainerRef<'c>> {
+        self.containers(workload).find(|it| it.ports.iter().any(|own| own.span == port.span))
     }
 
     /// Whether a port of the pods is for something else than what a Service asks for by a name: by what the two are called, or

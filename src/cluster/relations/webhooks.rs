@@ -156,8 +156,10 @@ impl Cluster<'_> {
 
     /// The Service that a webhook asks.
     fn asked<'c>(&'c self, from: Of<'c, Vec<Webhook>>, webhook: &'c Webhook) -> Option<Of<'c, Service>> {
-        let (name, namespace) =
-            (webhook.service.known().filter(|_| !webhook.namespace.is_absent())?, webhook.namespace.known());
+        if webhook.namespace.is_absent() {
+            return None;
+        }
+        let (name, namespace) = (webhook.service.known()?, webhook.namespace.known());
         let services = self.linked(self.lookup().named(name), service).filter(|service| {
             let there = service.object.namespace().zip(namespace).is_none_or(|(written, asked)| written == asked);
             service.object.name() == name && there && self.distance(service.object, from.object) <= Distance::Near

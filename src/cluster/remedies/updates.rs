@@ -335,12 +335,11 @@ impl Cluster<'_> {
 
     /// Whether something may be in the way of one pod more than a workload has.
     pub fn may_lack_room(&self, workload: WorkloadRef<'_>) -> bool {
-        // A placeholder may come to a port of the node, or to the pods' own label in an anti-affinity.
+        // A placeholder may come to the network of the node, or to the pods' own label in an anti-affinity.
         let is_open = |template: &PodTemplate| {
             let spec = &template.spec;
             let mut selectors = spec.affinity.anti_required.iter().filter_map(|term| term.selector.as_ref());
             spec.host_network.is_unknown()
-                || spec.containers.iter().flat_map(|container| &container.ports).any(|port| port.host_port.is_unknown())
                 || selectors.any(|selector| matches(selector, &template.labels) == Match::Unknown)
         };
         self.may_need_turns(workload)
