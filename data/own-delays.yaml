@@ -51,6 +51,7 @@
 - {image: "*tektoncd/triggers/webhook-*", source: "https://github.com/tektoncd/triggers/blob/main/cmd/webhook/main.go (its releases on ghcr.io end in a hash)"}
 # Knative's activator sleeps after SIGTERM before it closes its servers.
 - {image: "*knative.dev/serving/cmd/activator", source: "https://github.com/knative/serving/blob/main/cmd/activator/main.go"}
+- {image: "*knative-serving-activator", source: "https://github.com/knative/serving/blob/main/cmd/activator/main.go"}
 # The servers that take its events answer on as its webhooks do.
 - {image: "*knative.dev/eventing/cmd/broker/ingress", source: "https://github.com/knative/eventing/blob/main/pkg/kncloudevents/event_receiver.go"}
 - {image: "*knative.dev/eventing/cmd/broker/filter", source: "https://github.com/knative/eventing/blob/main/pkg/broker/filter/server_manager.go"}

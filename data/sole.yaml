@@ -16,13 +16,17 @@
 - {name: fluxcd/source-controller, why: "only the source-controller that leads gets Ready", source: "https://github.com/fluxcd/flux2/issues/4423"}
 - {name: gatus, why: each Gatus sends every alert, source: "https://github.com/TwiN/gatus/issues/421"}
 - {name: kubernetes-external-secrets, why: each of its pods writes every Secret, source: "https://github.com/external-secrets/kubernetes-external-secrets/issues/633"}
-- {name: lighthouse, words: [vc, validator_client], why: two validators with one key lose their stake, source: "https://github.com/sigp/lighthouse/blob/stable/book/src/advanced_redundancy.md"}
+- {name: lighthouse, words: [validator, validator_client, vc], why: two validators with one key lose their stake, source: "https://github.com/sigp/lighthouse/blob/stable/book/src/advanced_redundancy.md"}
 - {name: litestream, words: [replicate], why: "SQLite's file is for one pod", source: "https://litestream.io/guides/kubernetes/"}
 - {name: locust, words: [--master], why: "Locust's workers know one master", source: "https://docs.locust.io/en/2.0.0/running-locust-distributed.html"}
+- {name: lodestar, words: [validator], why: two validators with one key lose their stake, source: "https://github.com/ChainSafe/lodestar/issues/3689"}
+- {name: nimbus_validator_client, why: two validators with one key lose their stake, source: "https://status-im.github.io/nimbus-eth2/validator-client.html"}
+- {name: prysm/validator, why: two validators with one key lose their stake, source: "https://prysm.offchainlabs.com/docs/validators/avoid-slashing/"}
 - {name: sealed-secrets-controller, why: the controller of sealed secrets is made for one pod, source: "https://github.com/bitnami/sealed-secrets/issues/1646"}
 - {name: seaweedfs, words: [master, server], why: SeaweedFS needs an odd number of masters that know one another, source: "https://github.com/seaweedfs/seaweedfs/issues/1655"}
 - {name: stakater/reloader, why: "without `--enable-ha` each Reloader restarts the workloads", source: "https://github.com/stakater/Reloader/issues/112"}
 - {name: tailscale/tailscale, why: "the key of a Tailscale node is for one pod", source: "https://github.com/tailscale/tailscale/issues/4837"}
+- {name: teku, words: [validator-client, vc], why: two validators with one key lose their stake, source: "https://docs.gnosischain.com/node/management/migrating-validator/"}
 - {name: thanos, words: [compact], why: a bucket may have one compactor, source: "https://thanos.io/tip/components/compact.md/"}
 - {name: velero, words: [server], why: each of Velero's servers makes every backup, source: "https://github.com/vmware-tanzu/helm-charts/pull/451"}
 - {name: yugabyted, words: [start], why: each YugabyteDB that joins no other is a cluster of its own, source: "https://github.com/yugabyte/yugabyte-db/blob/02a3ce1fee724390b8b811bd705e0e60340481f0/docs/content/stable/reference/configuration/yugabyted.md#start"}
