@@ -108,6 +108,11 @@ impl Cluster<'_> {
             "busy",
             "executor",
             "evict",
+            "build",
+            "builds",
+            "task",
+            "tasks",
+            "session",
         ];
         let labels = budget.body.selector.iter().flat_map(|selector| &selector.labels.entries);
         // `jobs-api` is a server.
