@@ -211,7 +211,8 @@ fn ending(mut pipe: impl Read) -> Vec<u8> {
 fn said(complaints: &str) -> String {
     let is_news = |line: &&str| !line.is_empty() && !line.starts_with("Use --debug") && !line.starts_with("level=");
     if complaints.contains("meet the specifications of the schema") {
-        let fault = complaints.lines().find_map(|line| line.trim().strip_prefix("- "));
+        // Helm lists them in another order each time.
+        let fault = complaints.lines().filter_map(|line| line.trim().strip_prefix("- ")).min();
         return format!("values that fit its schema: {}", fault.unwrap_or("see `helm lint`"));
     }
     let mut lines: Vec<&str> = complaints.lines().map(str::trim).filter(is_news).collect();
@@ -274,7 +275,7 @@ mod tests {
             "level=WARN msg=x\nError: chart: set host, please\n\nUse --debug flag to render out invalid YAML\n";
         assert_eq!(said(complaints), "chart: set host, please");
         let complaints = "Error: values don't meet the specifications of the schema(s) in the following chart(s):\nweb:\n- at \
-                          '/host': got null, want string\n";
+                          '/port': got null, want integer\n- at '/host': got null, want string\n";
         assert_eq!(said(complaints), "values that fit its schema: at '/host': got null, want string");
         assert_eq!(said(""), "it failed without a word");
     }
