@@ -48,6 +48,7 @@ pub use self::load::{EMPTY, Named, NamedAs};
 pub use self::object::Object;
 pub use self::orders::Order;
 pub(crate) use self::patches::FINDS_NO;
+pub(crate) use self::replacements::HAS_NO_FIELD;
 pub(crate) use self::resources::{FINDS_NOTHING, NO_KUSTOMIZATION, OUTSIDE, missing_path};
 use super::Open;
 use crate::model::{Problem, ProblemKind};

@@ -1065,6 +1065,11 @@ fn a_missing_file_outside_of_a_kustomization_would_be_refused_too() {
     let finding =
         first_finding("kustomization-refused", &[("prod/kustomization.yaml", recipe), ("prod/service.yaml", SERVICE)]);
     assert!(finding["help"].as_str().unwrap().contains("to a file within this folder"), "{finding}");
+
+    let recipe = format!("{recipe}patches: [{{path: ../patch.yaml}}]\n");
+    let files = [("prod/kustomization.yaml", &*recipe), ("prod/service.yaml", SERVICE), ("patch.yaml", SERVICE)];
+    let finding = first_finding("kustomization-refused", &files);
+    assert!(finding["help"].as_str().unwrap().starts_with("correct the path, or"), "{finding}");
 }
 
 #[test]

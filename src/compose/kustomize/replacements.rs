@@ -10,6 +10,9 @@ use crate::model::Problem;
 use crate::source::{SourceId, Span};
 use crate::yaml;
 
+/// What is said of an object in which the path of a replacement leads nowhere.
+pub(crate) const HAS_NO_FIELD: &str = "has no field";
+
 /// Does what one replacement asks for. With `is_open`, an object that is not known may be there all the same.
 pub(super) fn apply<'s>(
     objects: &mut [Object<'s>],
@@ -83,7 +86,7 @@ fn source<'s>(objects: &mut [Object<'s>], replacement: &Node<'s>) -> Result<Node
     let path = text(source, "fieldPath").unwrap_or("metadata.name");
     let value = find(&object.root, &parts(path)).filter(|value| !value.is_null()).ok_or_else(|| {
         let place = field(source, "fieldPath").map_or(source.place, |path| path.place);
-        let problem = refused(place, format!("{} has no field `{path}`", object.title()));
+        let problem = refused(place, format!("{} {HAS_NO_FIELD} `{path}`", object.title()));
         let problem = Problem { related: Some((object.place(), "it is this one".to_owned())), ..problem };
         if path == "metadata.namespace" && !object.is_cluster_wide() {
             let step = "write its namespace in its own file, or move this replacement to the overlay that sets one";

@@ -304,12 +304,20 @@ impl<'s> Kustomize<'s> {
             );
         }
         let step = if self.is_all_missing(level) { "write `resources: []`" } else { "remove it" };
-        let within =
-            if role == NamedAs::Part && path.starts_with("../") { " to a file within this folder" } else { "" };
+        let is_outside = role == NamedAs::Part && path.starts_with("../") && !self.has_patch_outside(level);
+        let within = if is_outside { " to a file within this folder" } else { "" };
         let step = format!(
             "correct the path{within}, or {step}, unless a script puts something there before `kustomize build`"
         );
         help(Problem { kind, ..problem }, step)
+    }
+
+    /// Whether a kustomization has a patch from outside of its folder: who builds it allows that.
+    fn has_patch_outside(&self, level: &Level<'_>) -> bool {
+        let Ok(kustomization) = self.load(level.folder) else { return false };
+        let patches = kustomization.root.get("patches").into_iter().flat_map(Node::items);
+        let mut paths = patches.filter_map(|patch| join(level.folder, patch.get("path")?.as_str()?));
+        paths.any(|path| !holds(level.folder, &path) && matches!((self.files)(&path), Found::Text(..) | Found::Unread))
     }
 
     /// Whether a kustomization names nothing that is there, and says nothing else: `kustomize build` takes no empty one.
@@ -445,8 +453,10 @@ pub(super) fn objects<'s>(documents: &Documents<'s>, asked: Span, state: &mut St
             let problem = Problem { related, ..problem };
             let step = if has_objects {
                 "write `apiVersion` and `kind`, or move these lines into the object from which a `---` parts them"
-            } else {
+            } else if ["apiVersion", "data", "metadata", "spec"].iter().any(|key| value.get(key).is_some()) {
                 "write `apiVersion` and `kind`, or take the file out of `resources`"
+            } else {
+                "take the file out of `resources`; if a pod is to read it, name it in `files` of a `configMapGenerator`"
             };
             state.problems.push(help(problem, step));
         } else if said(&["metadata", "name"]).is_empty() && !kind.ends_with("List") {

@@ -9,7 +9,7 @@ use foldhash::HashMap;
 use super::is_below;
 use super::paths::folder_of;
 use crate::cluster::is_kustomization;
-use crate::compose::kustomize::{AS_PATH, FINDS_NOTHING, NO_KUSTOMIZATION, join, missing_path};
+use crate::compose::kustomize::{AS_PATH, FINDS_NOTHING, HAS_NO_FIELD, NO_KUSTOMIZATION, join, missing_path};
 use crate::lint::File;
 use crate::lint::file::duplicates;
 use crate::model::Problem;
@@ -30,6 +30,7 @@ pub(super) fn tell<'f>(problems: &mut Vec<Problem>, files: &(impl Iterator<Item 
     sum_up_missing(problems);
     sum_up_old_patches(problems);
     sum_up_namespaces(problems);
+    sum_up_fields(problems);
     let by_id = LazyCell::new(|| files.clone().map(|file| (file.id, file)).collect::<HashMap<SourceId, &File>>());
     let by_folder = LazyCell::new(|| {
         let mut by_folder = ByFolder::new();
@@ -59,7 +60,8 @@ fn sum_up_missing(problems: &mut Vec<Problem>) {
     };
     sum_up(problems, kind, |problem, others| {
         let what = if problem.message.ends_with(NO_KUSTOMIZATION) { "have none, either" } else { "are missing, too" };
-        problem.message.push_str(&format!(", and {others} others that are named here {what}"));
+        let end = problem.message.find(", but ").unwrap_or(problem.message.len());
+        problem.message.insert_str(end, &format!(", and {others} others that are named here {what}"));
         if let Some(help) = problem.help.as_mut().filter(|help| help.contains("remove")) {
             help.push_str("; so many have rather moved, and a sync that prunes deletes what is no longer named");
         }
@@ -76,6 +78,19 @@ fn sum_up_namespaces(problems: &mut Vec<Problem>) {
     sum_up(problems, kind, |problem, others| {
         problem.message.push_str(&format!("; {others} other patches or generators here miss theirs alike"));
         problem.help.iter_mut().for_each(|help| help.push_str(", and in the others, too"));
+    });
+}
+
+/// The same for the replacements of one file that miss their fields in one object, all below one path.
+fn sum_up_fields(problems: &mut Vec<Problem>) {
+    let kind = |problem: &Problem| {
+        let path = problem.message.split_once(HAS_NO_FIELD)?.1.split('`').nth(1)?;
+        // Each key right below `data` may be a slip of its own.
+        let above = path.rsplit_once('.').map(|(above, _)| above).filter(|above| above.contains('.'))?;
+        Some((problem.span.source, problem.kind, problem.related.as_ref()?.0, above.to_owned()))
+    };
+    sum_up(problems, kind, |problem, others| {
+        problem.message.push_str(&format!("; {others} other paths here begin alike and lead nowhere"));
     });
 }
 
@@ -189,5 +204,10 @@ mod tests {
         let said: Vec<&str> = problems.iter().map(|problem| problem.message.as_str()).collect();
         let first = "there is no file or folder `0.yaml`, and 4 others that are named here are missing, too";
         assert_eq!(said, [first, "there is no file or folder `0.yaml`", "there is no file or folder `1.yaml`"]);
+
+        let unnamed = |it: Problem| Problem { message: format!("{}, but nothing names `eu`", it.message), ..it };
+        let mut problems: Vec<_> = (0..5).map(|line| unnamed(missing(0, line))).collect();
+        sum_up_missing(&mut problems);
+        assert_eq!(problems[0].message, format!("{first}, but nothing names `eu`"));
     }
 }
