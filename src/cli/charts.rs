@@ -11,6 +11,7 @@ pub(super) mod lines;
 mod outside;
 mod packed;
 mod past;
+mod registries;
 mod run;
 mod texts;
 

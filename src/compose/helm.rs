@@ -50,7 +50,7 @@ pub use keys::first;
 pub use marks::{Marked, mark};
 pub use place::{Chart, Dependency, Instance, TemplateFile, VALUES, ValuesFile, place};
 pub use recipe::{is_deprecated, is_published, is_recipe, oldest_kubernetes};
-pub use releases::{Kept, Release, Start, ValuesFrom, Way, kept, only, orders_charts, releases};
+pub use releases::{Kept, Package, Release, Start, ValuesFrom, Way, kept, only, orders_charts, releases};
 pub use remedies::{Remedy, Wish, apart, remedies};
 pub use required::with_placeholders;
 pub use values::together;

@@ -257,15 +257,20 @@ impl Project<'_> {
                         || self.is_answered_beside(carrier.world, &project.cluster, &found)
                         || fellows.answer(carrier.world, &project.cluster, &found))
                 };
-                let carried = carriers.iter().zip(&shared).filter(is_news).map(|(carrier, shared)| {
+                let carried = carriers.iter().zip(&shared).filter(is_news).filter_map(|(carrier, shared)| {
                     let mut instance = carrier.carry(&found, container.clone(), &path, shared);
                     instance.goes_with_more_pods = defaults::goes_with_more_pods(&project.cluster, &found);
                     if let Some(reliance) = &reason {
                         weigh::explain(found.0, &mut instance.found.1, reliance);
                     }
-                    instance
+                    let is_by_values = || {
+                        only.is_none()
+                            && group.contains(&instance.found.1.span.source)
+                            && reported.has_values_of(&carrier.world.rendering, |id| self.file(id))
+                    };
+                    (reported.has(&instance.found.1, group) || is_by_values()).then_some(instance)
                 });
-                instances.extend(carried.filter(|instance| reported.has(&instance.found.1, group)));
+                instances.extend(carried);
             }
         }
         instances

@@ -6,7 +6,7 @@ use crate::chart_help::advises;
 use crate::charts::{BUDGET_OF_WEB, begin_chart, diff, release, report, severities, web_with};
 
 /// A chart in `charts/web` with a number of pods, and a budget that keeps one.
-fn chart(pods: u32, has_budget: bool) -> Option<(TempDir, impl Fn(&str, &str))> {
+pub(crate) fn chart(pods: u32, has_budget: bool) -> Option<(TempDir, impl Fn(&str, &str))> {
     let (project, write) = begin_chart("charts/web")?;
     let web = web_with("").replace("replicas: 3", "replicas: {{ .Values.replicas }}");
     write("charts/web/templates/web.yaml", &web.replace("example/web:1", "{{ .Values.image }}"));
@@ -37,7 +37,7 @@ fn autoscaler(least: u32) -> String {
     )
 }
 
-fn blocks(project: &TempDir) -> bool {
+pub(crate) fn blocks(project: &TempDir) -> bool {
     severities(project, "pdb-blocks-eviction").iter().any(|it| it != "info")
 }
 
@@ -474,5 +474,21 @@ fn two_packed_versions_of_a_chart_cost_no_finding_its_line() {
             assert!(helm.output().unwrap().status.success());
         }
         assert_eq!(places(), before, "{ignored}");
+    }
+}
+
+#[test]
+fn who_names_values_is_told_what_they_come_to() {
+    let Some((project, write)) = chart(3, true) else { return };
+    std::fs::create_dir(project.path().join(".git")).unwrap();
+    write("apps/order.yaml", &application("valueFiles: [/envs/eu.yaml]"));
+    write("envs/eu.yaml", "replicas: 1\n");
+    write("edge/order.yaml", &own_release());
+    write("charts/web/templates/map.yaml", "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: web}\n");
+    for (path, findings) in
+        [("envs/eu.yaml", 1), ("apps/order.yaml", 1), ("edge/order.yaml", 0), ("charts/web/templates/map.yaml", 0)]
+    {
+        let report = report(project.path(), &["--select", "pdb-blocks-eviction", path]);
+        assert_eq!(report["diagnostics"].as_array().unwrap().len(), findings, "{path}");
     }
 }

@@ -8,10 +8,10 @@ use std::sync::Arc;
 use foldhash::{HashMap, HashSet};
 use serde_json::{Map, Value as Json};
 
-use super::layers;
 use super::layout::{Layout, is_release_name};
 use super::outside::Outside;
 use super::texts::Texts;
+use super::{layers, registries};
 use crate::cli::exit::Failure;
 use crate::cli::origins::CHART;
 use crate::cli::paths::{in_common, name_of, physical_file, shown, slashes};
@@ -161,10 +161,9 @@ pub(super) fn all<'f>(
     };
     let maps = LazyCell::new(|| files_with_maps(files.clone(), texts));
     let patches = LazyCell::new(|| patches(files.clone(), texts));
-    let mut unknown = Vec::new();
-    for file in files.clone().filter(|file| file.orders_charts()) {
+    let (mut unknown, mut packed) = (Vec::new(), Vec::new());
+    for (file, releases) in orders(layouts, files, texts) {
         let Ok(text) = texts.read(Path::new(file.source().location())) else { continue };
-        let releases = releases(layouts, file, &text, files, texts);
         let is_only = releases.len() == 1;
         let patchable =
             PATCHABLE.iter().find(|(kind, _)| text.lines().any(|line| line.contains("kind") && line.contains(kind)));
@@ -193,9 +192,18 @@ pub(super) fn all<'f>(
             } else {
                 config_maps(&mut release, file, &maps, texts)
             };
+            let (is_packed, is_focus) = (release.package.is_some(), file.source().role == Role::Focus);
             let given = given(release, found, &Ordering { layout, top: &top, file, text: &text, is_only });
-            add(layout, given, file.source().role == Role::Focus);
+            if is_packed {
+                packed.push((layout, given, is_focus));
+            } else {
+                add(layout, given, is_focus);
+            }
         }
+    }
+    let (known, open) = registries::known_and_open(packed);
+    for (layout, given, is_focus) in known {
+        add(layout, given, is_focus);
     }
     for chart in settings.charts() {
         match configured(layouts, chart, here) {
@@ -204,6 +212,7 @@ pub(super) fn all<'f>(
             Err(None) => {}
         }
     }
+    registries::leave_uncounted(&mut all, &open);
     guess_production(&mut all, layouts, ids, texts);
     share_names(&mut all);
     (all, unknown)
@@ -237,6 +246,21 @@ fn share_names(all: &mut [Rendered]) {
     for (layout, given) in all.iter_mut().filter(|(_, given)| given.release.is_none()) {
         given.release = only.get(&layout.folder).cloned().flatten();
     }
+}
+
+/// The files that order charts which may be here, with their releases.
+fn orders<'f>(
+    layouts: &[Arc<Layout>],
+    files: &(impl Iterator<Item = &'f File> + Clone),
+    texts: &Texts,
+) -> impl Iterator<Item = (&'f File, Vec<Release>)> {
+    let read = |file: &'f File| {
+        let text = texts.read(Path::new(file.source().location())).ok()?;
+        Some((file, releases(layouts, file, &text, files, texts)))
+    };
+    let mut orders: Vec<_> = files.clone().filter(|file| file.orders_charts()).filter_map(read).collect();
+    registries::resolve(&mut orders, files.clone());
+    orders.into_iter().filter(|(_, releases)| !releases.is_empty())
 }
 
 /// What a file orders. Generators look into the repository, whose top may be any folder above the file.
@@ -376,10 +400,11 @@ fn chart_of<'l>(layouts: &'l [Arc<Layout>], file: &File, chart: &Way) -> Option<
         layouts.iter().find(|layout| layout.folder == folder)
     };
     let project = Path::new(location.to_str()?.get(..file.source().project).unwrap_or(""));
-    if chart.start == Start::Beside {
-        return Some((layout_in(beside)?, project.to_owned()));
+    match chart.start {
+        Start::Registry => None,
+        Start::Beside => Some((layout_in(beside)?, project.to_owned())),
+        _ => tops(file).into_iter().find_map(|top| Some((layout_in(top)?, top.to_owned()))),
     }
-    tops(file).into_iter().find_map(|top| Some((layout_in(top)?, top.to_owned())))
 }
 
 /// Where a release is ordered.
@@ -406,7 +431,7 @@ fn given(release: Release, found: (Inline, Vec<(SourceId, String)>), ordering: &
         let start = match way.start {
             Start::Top => top,
             Start::Beside => beside,
-            Start::Chart => layout.folder.as_path(),
+            Start::Chart | Start::Registry => layout.folder.as_path(),
             Start::Found => Path::new("/"),
         };
         let file = physical_file(&start.join(&way.path));

@@ -292,6 +292,7 @@ fn is_values(file: &Path) -> bool {
 /// What is needed of a `Chart.yaml`.
 pub(in crate::cli) struct Recipe {
     pub(in crate::cli) name: String,
+    pub(super) version: String,
     is_library: bool,
     pub(in crate::cli) dependencies: Vec<Dependency>,
 }
@@ -340,6 +341,7 @@ impl Recipe {
         };
         Some(Self {
             name: text_of(root, "name")?,
+            version: text_of(root, "version").unwrap_or_default(),
             is_library: text_of(root, "type").as_deref() == Some("library"),
             dependencies: items.filter_map(dependency).collect(),
         })

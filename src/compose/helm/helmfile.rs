@@ -6,7 +6,7 @@ use serde_json::Map;
 
 use super::amended::tells;
 use super::appsets;
-use super::releases::{Fill, Release, Start, blank, filled, str_of, way};
+use super::releases::{Fill, Package, Release, Start, blank, filled, str_of, text_of, way};
 use super::template::{Kind, pieces};
 use crate::compose::Open;
 use crate::yaml::{Node, Value};
@@ -81,6 +81,7 @@ fn release(root: Node<'_>, item: Node<'_>, written: &str, fill: Fill<'_>) -> Opt
     }
     let chart = filled(way(Start::Beside, item.get("chart")?.value)?, fill);
     let mut release = Release::new(fill(str_of(item, "name")?), chart);
+    release.package = package(&release.chart.path, fill(&text_of(item, "version")));
     for values in item.get("values").into_iter().flat_map(|entry| entry.value.items()) {
         if values.value() == Value::Mapping {
             release.inline.add(values, fill);
@@ -104,6 +105,13 @@ fn release(root: Node<'_>, item: Node<'_>, written: &str, fill: Fill<'_>) -> Opt
         }
     }
     Some(release)
+}
+
+/// What `shop/web` or `oci://example.com/shop/web` asks for.
+fn package(chart: &str, version: String) -> Option<Package> {
+    let (registry, name) = chart.rsplit_once('/')?;
+    let is_registry = registry.starts_with("oci://") || !registry.starts_with('.') && !registry.contains(['/', ' ']);
+    is_registry.then(|| Package { registry: registry.to_owned(), name: name.to_owned(), version })
 }
 
 /// Whether the template that an item of `inherit` names has values, or is written elsewhere.

@@ -18,6 +18,8 @@ pub struct Release {
     pub name: String,
     /// The chart's folder.
     pub chart: Way,
+    /// What it asks a registry for, unless that is a folder after all.
+    pub package: Option<Package>,
     /// In the order in which they count: later ones win.
     pub files: Vec<Way>,
     /// Whether the first of the files stands for the chart's own values.
@@ -36,6 +38,17 @@ pub struct Release {
     pub number: Option<usize>,
     /// The name that Helm gets for it.
     pub given_name: String,
+}
+
+/// A chart in a registry.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Package {
+    /// The address of the registry, or what the project calls it.
+    pub registry: String,
+    /// What the chart is called there.
+    pub name: String,
+    /// A version or a range of them, as written; empty for the newest.
+    pub version: String,
 }
 
 /// A ConfigMap that holds values.
@@ -84,6 +97,8 @@ pub enum Start {
     Chart,
     /// At the top of the file system: somebody has found it already.
     Found,
+    /// In a registry of charts.
+    Registry,
 }
 
 /// Whether objects of a kind order charts.
@@ -138,12 +153,15 @@ pub(super) fn of_argo(root: Node<'_>, fill: Fill<'_>) -> Vec<Release> {
     let many = spec.get("sources").into_iter().flat_map(|entry| entry.value.items());
     let sources = spec.at(&["source"]).into_iter().chain(many);
     let read = |source: Node<'_>| {
-        let chart = filled(way(Start::Top, source.get("path")?.value)?, fill);
+        let packed = source.at(&["chart"]).and_then(|name| way(Start::Registry, name));
+        let chart = filled(source.at(&["path"]).and_then(|path| way(Start::Top, path)).or(packed)?, fill);
         let helm = source.at(&["helm"]);
         let files = helm.and_then(|helm| helm.get("valueFiles")).into_iter().flat_map(|entry| entry.value.items());
         let is_optional = helm.and_then(|helm| helm.get("ignoreMissingValueFiles"));
         let is_optional = is_optional.is_some_and(|entry| entry.value.value() == Value::Bool(true));
         let mut release = Release::new(name_of(root), chart);
+        let said = |key| fill(&text_of(source, key));
+        release.ask_registry(said("repoURL"), said("targetRevision"));
         release.given_name = fill(helm.and_then(|helm| str_of(helm, "releaseName")).unwrap_or(&release.name));
         for file in files {
             // `$values/prod.yaml` begins at the top of the source that is called `values`.
@@ -179,25 +197,26 @@ pub(super) fn filled(mut way: Way, fill: Fill<'_>) -> Way {
     way
 }
 
-/// `spec.chart.spec` of a chart that lies in a repository of git. `valuesFiles` stand for the chart's own values.
+/// `spec.chart.spec` of a chart in a repository of git, or in a registry. `valuesFiles` stand for the chart's own values.
 /// Source: helm-controller `docs/spec/v2/helmreleases.md`, "Chart template", "Release name" and "Values".
 fn of_flux(root: Node<'_>) -> Option<Release> {
     let spec = root.at(&["spec"])?;
     let template = spec.at(&["chart", "spec"])?;
-    if !matches!(
-        template.at(&["sourceRef"]).and_then(|source| str_of(source, "kind")),
-        Some("GitRepository" | "Bucket")
-    ) {
-        return None;
-    }
-    let mut release = Release::new(name_of(root), way(Start::Top, template.get("chart")?.value)?);
+    let source = template.at(&["sourceRef"])?;
+    let (of_chart, of_files) = match str_of(source, "kind")? {
+        "GitRepository" | "Bucket" => (Start::Top, Start::Top),
+        "HelmRepository" => (Start::Registry, Start::Chart),
+        _ => return None,
+    };
+    let mut release = Release::new(name_of(root), way(of_chart, template.get("chart")?.value)?);
+    release.ask_registry(text_of(source, "name"), text_of(template, "version"));
     if let Some(name) = str_of(spec, "releaseName") {
         name.clone_into(&mut release.given_name);
     } else if let Some(namespace) = str_of(spec, "targetNamespace") {
         release.given_name = format!("{namespace}-{}", release.name);
     }
     let files = template.get("valuesFiles").into_iter().flat_map(|entry| entry.value.items());
-    for file in files.filter_map(|file| way(Start::Top, file)) {
+    for file in files.filter_map(|file| way(of_files, file)) {
         release.file(file, "Flux");
         release.replaces_own = true;
     }
@@ -283,6 +302,7 @@ impl Release {
             given_name: name.clone(),
             name,
             chart,
+            package: None,
             files: Vec::new(),
             replaces_own: false,
             from: Vec::new(),
@@ -292,6 +312,12 @@ impl Release {
             is_uncounted: false,
             number: None,
         }
+    }
+
+    /// Notes where its chart is, if that is no folder.
+    fn ask_registry(&mut self, registry: String, version: String) {
+        let Way { start, path, .. } = &self.chart;
+        self.package = (*start == Start::Registry).then(|| Package { registry, name: path.clone(), version });
     }
 
     /// Notes that something changes it which is not rendered here.
@@ -352,6 +378,11 @@ fn name_of(root: Node<'_>) -> String {
     root.at(&["metadata"]).and_then(|metadata| str_of(metadata, "name")).unwrap_or("").to_owned()
 }
 
+/// A field as a text, also where YAML takes it for a number, as it does `version: 1.2`.
+pub(super) fn text_of(node: Node<'_>, key: &str) -> String {
+    node.at(&[key]).map_or("", |value| value.as_str().unwrap_or_else(|| value.text())).to_owned()
+}
+
 pub(super) fn str_of<'t>(node: Node<'t>, key: &str) -> Option<&'t str> {
     node.str_at(&[key])
 }
@@ -394,7 +425,7 @@ mod tests {
         assert!(release.replaces_own);
         assert_eq!(release.lacks[0].needs, "the values in the Secret `keys`");
         assert_eq!(&text[release.inline.places[0].start as usize..][..6], "{a: 1}");
-        assert_eq!(all("", &text.replace("GitRepository", "HelmRepository")), []);
+        assert_eq!(one("", &text.replace("GitRepository", "HelmRepository")).files[0].start, Start::Chart);
     }
 
     #[test]

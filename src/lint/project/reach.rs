@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use crate::compose::Rendering;
 use crate::finding::Finding;
 use crate::lint::File;
 use crate::model::{Body, Kustomization};
@@ -43,6 +44,19 @@ impl Reported {
                 || finding.related.iter().any(|label| self.given.contains(&label.span.source))
         };
         files.contains(&place) && belongs()
+    }
+
+    /// Whether a chart is rendered with values of a given file. All that is found in it belongs to these: a key may switch
+    /// on what it has no line in.
+    pub(in crate::lint) fn has_values_of<'f>(
+        &self,
+        chart: &Rendering,
+        file: impl Fn(SourceId) -> Option<&'f File>,
+    ) -> bool {
+        let is_template = |file: &File| {
+            file.source.location().get(file.source.top().len()..).is_some_and(|it| it.contains("templates/"))
+        };
+        chart.is_chart && chart.inputs.intersection(&self.given).filter_map(|id| file(*id)).any(|it| !is_template(it))
     }
 
     /// Whether something that is built from some files may have such findings.
