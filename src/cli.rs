@@ -108,12 +108,12 @@ fn check(options: &Check) -> Result<Exit, Failure> {
     if options.show_settings {
         return settings::show(&settings, &found);
     }
+    let news = News::of(options)?;
     let charts = if options.no_render {
         Charts::default()
     } else {
-        Charts::find(&mut found, options.helm.as_deref(), !options.no_cache)
+        Charts::find(&mut found, options.helm.as_deref(), !options.no_cache, &news.in_commit())
     };
-    let news = News::of(options)?;
     let whole = exemptions::can_be_judged(options, &found, news.is_hook());
     let locations: Vec<String> =
         if whole { found.inputs.iter().map(|input| input.location().into_owned()).collect() } else { Vec::new() };

@@ -8,6 +8,7 @@ mod kept;
 mod layers;
 mod layout;
 pub(super) mod lines;
+mod orders;
 mod outside;
 mod packed;
 mod past;
@@ -36,7 +37,7 @@ use super::helm::Helm;
 use super::origins::CHART;
 use super::paths::slashes;
 use crate::compose::{Open, Rendering};
-use crate::config::{Config, Settings};
+use crate::config::{Config, Settings, is_config};
 use crate::lint::File;
 use crate::report::Report;
 use crate::source::{Role, SourceId, Span};
@@ -77,8 +78,9 @@ struct Planned {
 
 impl Charts {
     /// Finds the charts among what was found, and adds their files to what is read: Helm reads more than manifests. `named`
-    /// is the Helm that the user wants; `keeps` says whether the next run may know what they came to.
-    pub(super) fn find(found: &mut Found, named: Option<&Path>, keeps: bool) -> Self {
+    /// is the Helm that the user wants; `keeps` says whether the next run may know what they came to; `commit`
+    /// has the files of a commit that a hook checks.
+    pub(super) fn find(found: &mut Found, named: Option<&Path>, keeps: bool, commit: &[&str]) -> Self {
         let folders = layout::outermost(&found.recipes);
         if folders.is_empty() {
             return Self::default();
@@ -100,11 +102,14 @@ impl Charts {
         let is_focus = |(_, input): &&(&[u8], &Input)| input.role == Role::Focus;
         let all = files.iter().filter(is_focus).count();
         let in_charts: usize = folders.iter().map(|folder| inside(folder).iter().filter(is_focus).count()).sum();
+        let is_configured = commit.iter().copied().any(is_config);
+        let changed: Vec<&Path> = commit.iter().map(Path::new).collect();
         let (mut layouts, mut inputs) = (Vec::new(), Vec::new());
         for folder in folders {
             let inside = inside(&folder);
             // In a hook only charts with changed files are looked at, and those that other changed files order.
-            let is_asked = inside.iter().any(|file| is_focus(&file));
+            let is_asked = inside.iter().any(|file| is_focus(&file))
+                || helm.is_some() && (is_configured || layout::is_made_of(&folder, &changed));
             if !is_asked && (in_charts == all || helm.is_none()) {
                 continue;
             }

@@ -93,6 +93,11 @@ impl News {
         self.difference.iter().flat_map(Difference::files).collect()
     }
 
+    /// The same in a hook, which is not given all of them.
+    pub(super) fn in_commit(&self) -> Vec<&str> {
+        if self.is_hook() { self.changed() } else { Vec::new() }
+    }
+
     /// The files that a run is about, unless these are all: those to report in, and those that differ. What a configuration
     /// says may matter for any.
     pub(super) fn asked(&self, files: &[File]) -> Option<BTreeSet<String>> {

@@ -75,8 +75,11 @@ pub(super) fn run(options: &Simulate) -> Result<Exit, Failure> {
     }
     read::share_work(found.inputs.len());
     let settings = settings_of(&found, is_alone)?;
-    let charts =
-        if options.no_render { Charts::default() } else { Charts::find(&mut found, options.helm.as_deref(), true) };
+    let charts = if options.no_render {
+        Charts::default()
+    } else {
+        Charts::find(&mut found, options.helm.as_deref(), true, &[])
+    };
     found.inputs.retain(|input| settings.includes(&input.location()));
     let inputs = std::mem::take(&mut found.inputs);
     let (mut files, unreadable) = read::read(inputs, Texts::Whole, &progress);

@@ -14,7 +14,7 @@ use crate::support::{files_below, root};
 /// A finding by what it is about: file, object, rule and severity.
 type Names = BTreeSet<String>;
 
-fn findings(folder: &Path, args: &[&str], in_hook: bool) -> (Names, Option<i32>) {
+pub(crate) fn findings(folder: &Path, args: &[&str], in_hook: bool) -> (Names, Option<i32>) {
     let mut command = lameduck(folder, &[&["--output-format=json", "--quiet"], args].concat());
     if in_hook {
         command.env("PRE_COMMIT", "1");
@@ -28,7 +28,7 @@ fn findings(folder: &Path, args: &[&str], in_hook: bool) -> (Names, Option<i32>)
 }
 
 /// The files of a commit as pre-commit gives them to a hook for YAML and JSON: those that still exist.
-fn files_of_commit(folder: &Path) -> Vec<String> {
+pub(crate) fn files_of_commit(folder: &Path) -> Vec<String> {
     let args = ["diff", "--staged", "--name-only", "--no-ext-diff", "--diff-filter=ACMRTUXB", "-z"];
     let output = Command::new("git").current_dir(folder).args(args).output().unwrap();
     let files = String::from_utf8(output.stdout).unwrap();
@@ -36,7 +36,7 @@ fn files_of_commit(folder: &Path) -> Vec<String> {
     files.split('\0').filter(ends).map(str::to_owned).collect()
 }
 
-fn repository(files: &[(String, String)]) -> TempDir {
+pub(crate) fn repository(files: &[(String, String)]) -> TempDir {
     let folder = tempfile::tempdir().unwrap();
     write(folder.path(), files);
     git(folder.path(), &["init", "--quiet"]);

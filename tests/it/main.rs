@@ -13,6 +13,7 @@ mod charts;
 mod cli;
 mod cluster;
 mod commits;
+mod commits_from_afar;
 mod compose;
 mod config;
 mod control_plane;

@@ -11,7 +11,7 @@ use serde_json::{Map, Value as Json};
 use super::layout::{Layout, is_release_name};
 use super::outside::Outside;
 use super::texts::Texts;
-use super::{layers, registries};
+use super::{layers, orders, registries};
 use crate::cli::exit::Failure;
 use crate::cli::origins::CHART;
 use crate::cli::paths::{in_common, name_of, physical_file, shown, slashes};
@@ -119,7 +119,7 @@ impl Given {
     }
 
     /// Whether it comes to the same.
-    fn is_like(&self, other: &Self) -> bool {
+    pub(super) fn is_like(&self, other: &Self) -> bool {
         (&self.part, &self.files, &self.own, self.inline()) == (&other.part, &other.files, &other.own, other.inline())
     }
 }
@@ -162,14 +162,14 @@ pub(super) fn all<'f>(
     let maps = LazyCell::new(|| files_with_maps(files.clone(), texts));
     let patches = LazyCell::new(|| patches(files.clone(), texts));
     let (mut unknown, mut packed) = (Vec::new(), Vec::new());
-    for (file, releases) in orders(layouts, files, texts) {
+    for (file, releases, is_concerned) in orders::all(layouts, files, texts) {
         let Ok(text) = texts.read(Path::new(file.source().location())) else { continue };
         let is_only = releases.len() == 1;
         let patchable =
             PATCHABLE.iter().find(|(kind, _)| text.lines().any(|line| line.contains("kind") && line.contains(kind)));
         let is_patch = LazyCell::new(|| is_among_patches(Path::new(file.source().location()), texts));
         for mut release in releases {
-            let Some((layout, top)) = chart_of(layouts, file, &release.chart) else {
+            let Some((layout, top)) = orders::chart_of(layouts, file, &release.chart) else {
                 if release.chart.path.contains("{{") && file.source().role == Role::Focus {
                     unknown.append(&mut release.lacks);
                 }
@@ -192,8 +192,9 @@ pub(super) fn all<'f>(
             } else {
                 config_maps(&mut release, file, &maps, texts)
             };
-            let (is_packed, is_focus) = (release.package.is_some(), file.source().role == Role::Focus);
+            let is_packed = release.package.is_some();
             let given = given(release, found, &Ordering { layout, top: &top, file, text: &text, is_only });
+            let is_focus = is_concerned || given.orders().any(|id| focus.contains(&id));
             if is_packed {
                 packed.push((layout, given, is_focus));
             } else {
@@ -246,55 +247,6 @@ fn share_names(all: &mut [Rendered]) {
     for (layout, given) in all.iter_mut().filter(|(_, given)| given.release.is_none()) {
         given.release = only.get(&layout.folder).cloned().flatten();
     }
-}
-
-/// The files that order charts which may be here, with their releases.
-fn orders<'f>(
-    layouts: &[Arc<Layout>],
-    files: &(impl Iterator<Item = &'f File> + Clone),
-    texts: &Texts,
-) -> impl Iterator<Item = (&'f File, Vec<Release>)> {
-    let read = |file: &'f File| {
-        let text = texts.read(Path::new(file.source().location())).ok()?;
-        Some((file, releases(layouts, file, &text, files, texts)))
-    };
-    let mut orders: Vec<_> = files.clone().filter(|file| file.orders_charts()).filter_map(read).collect();
-    registries::resolve(&mut orders, files.clone());
-    orders.into_iter().filter(|(_, releases)| !releases.is_empty())
-}
-
-/// What a file orders. Generators look into the repository, whose top may be any folder above the file.
-fn releases<'f>(
-    layouts: &[Arc<Layout>],
-    file: &File,
-    text: &str,
-    files: &(impl Iterator<Item = &'f File> + Clone),
-    texts: &Texts,
-) -> Vec<Release> {
-    let location = file.source().location();
-    let look = |top: Option<&Path>| {
-        let inside =
-            |file: &File| Some(Path::new(file.source().location()).strip_prefix(top?).ok()?.to_str()?.to_owned());
-        let files: Vec<String> = if top.is_some() { files.clone().filter_map(inside).collect() } else { Vec::new() };
-        let read = |path: &str| Some(texts.read(&top?.join(path)).ok()?.into_owned());
-        helm::releases(file.id(), location, text, &helm::Repository { files: &files, read: &read })
-    };
-    if !text.contains("ApplicationSet") {
-        return look(None);
-    }
-    let is_right = |found: &Vec<Release>| found.iter().any(|release| chart_of(layouts, file, &release.chart).is_some());
-    tops(file).into_iter().map(|top| look(Some(top))).find(is_right).unwrap_or_else(|| look(None))
-}
-
-/// The folders that may be the top of the repository in which a file is, the outermost first: a folder that holds several
-/// repositories has several tops.
-fn tops(file: &File) -> Vec<&Path> {
-    let source = file.source();
-    let project = Path::new(source.top());
-    let folders = Path::new(source.location()).ancestors().skip(1);
-    let mut tops: Vec<&Path> = folders.take_while(|folder| folder.starts_with(project)).collect();
-    tops.reverse();
-    tops
 }
 
 /// The kinds by which charts are applied, each with who does it.
@@ -389,22 +341,6 @@ fn is_among_patches(file: &Path, texts: &Texts) -> bool {
     FILE_NAMES.iter().any(|name| {
         texts.read(&file.with_file_name(name)).is_ok_and(|recipe| recipe.contains("patches") && has_it(&recipe))
     })
-}
-
-/// The chart that a release means, and the folder from which it counts paths.
-fn chart_of<'l>(layouts: &'l [Arc<Layout>], file: &File, chart: &Way) -> Option<(&'l Arc<Layout>, PathBuf)> {
-    let location = Path::new(file.source().location());
-    let beside = location.parent()?;
-    let layout_in = |folder: &Path| {
-        let folder = physical_file(&folder.join(&chart.path));
-        layouts.iter().find(|layout| layout.folder == folder)
-    };
-    let project = Path::new(location.to_str()?.get(..file.source().project).unwrap_or(""));
-    match chart.start {
-        Start::Registry => None,
-        Start::Beside => Some((layout_in(beside)?, project.to_owned())),
-        _ => tops(file).into_iter().find_map(|top| Some((layout_in(top)?, top.to_owned()))),
-    }
 }
 
 /// Where a release is ordered.

@@ -70,6 +70,14 @@ pub(super) fn outermost(recipes: &[PathBuf]) -> Vec<PathBuf> {
     folders.into_iter().filter(|folder| !is_inner(folder)).map(Path::to_owned).collect()
 }
 
+/// Whether templates or values of a chart, or of one beside it that it depends on, are among some files, which may be gone.
+pub(super) fn is_made_of(folder: &Path, files: &[&Path]) -> bool {
+    let is_part = |file: &Path| file.ends_with("values.yaml") || file.iter().any(|name| name == "templates");
+    let has_any = |chart: &Path| files.iter().any(|file| file.strip_prefix(chart).is_ok_and(is_part));
+    let needs_any = |recipe: Recipe| recipe.dependencies.iter().any(|it| has_any(&it.beside(folder)));
+    files.iter().copied().any(is_part) && (has_any(folder) || Recipe::read(folder).is_some_and(needs_any))
+}
+
 impl Layout {
     /// Reads a chart's folder, and what is in it if that is `wanted`; `None` for one that is not rendered by itself.
     /// `here` is the working directory, by which it is named.

@@ -33,7 +33,10 @@ impl Rendered<'_> {
             let is_same = |id| location.get(id).is_some_and(|file| !difference.has(file));
             let name = planned.given.title(&planned.layout, &plan.here);
             let today = now.1.iter().find(|it| it.name == name && it.part == planned.given.part);
-            if let Some(same) = today.filter(|it| changed.is_empty() && it.inputs.iter().all(is_same)) {
+            // A generator gives values from files that are no input of the rendering.
+            let is_like = |it: &Planned| it.layout.folder == planned.layout.folder && it.given.is_like(&planned.given);
+            let is_unchanged = changed.is_empty() && now.0.runs.iter().any(is_like);
+            if let Some(same) = today.filter(|it| is_unchanged && it.inputs.iter().all(is_same)) {
                 renderings.push(same.clone());
                 return false;
             }

@@ -94,7 +94,7 @@ impl World {
         trouble.told.extend(self.configure(|| settings::all_configurations(&found), named, open));
 
         self.charts = match trust {
-            Some(trust) => Charts::find(&mut found, trust.helm.as_deref(), true),
+            Some(trust) => Charts::find(&mut found, trust.helm.as_deref(), true, &[]),
             None => Charts::default(),
         };
         let folders = found.folders.clone();

@@ -124,7 +124,10 @@ impl Worlds {
             is_part.store(self.is_part, Relaxed);
             let (mut roots, orders) = self.find_roots(&files, calls, join);
             if let Some(asked) = asked {
-                let [near, far] = roots::concerned(&self.recipes, &roots, asked);
+                let told = files.clone().filter(|file| self.orders.contains(&file.id));
+                let ordered = orders::concerned(told, &orders, &self.recipes, asked);
+                let asked = asked.iter().cloned().chain(ordered).chain(charts.paths()).collect();
+                let [near, far] = roots::concerned(&self.recipes, &roots, &asked);
                 roots = near;
                 let file = |path: &str| by_folder.get(path).map(|file| file.id).or_else(|| paths.id(path));
                 let parts = |root: &String| roots::parts(&self.recipes, root).into_iter().filter_map(file).collect();

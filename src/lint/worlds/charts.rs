@@ -60,6 +60,11 @@ impl Charts {
         self.0.get((u32::MAX - id) as usize)
     }
 
+    /// The paths at which kustomizations ask for them.
+    pub(super) fn paths(&self) -> impl Iterator<Item = String> {
+        self.0.iter().filter_map(|chart| chart.part.clone())
+    }
+
     /// What is at a path.
     pub(in crate::lint) fn look(&self, path: &str) -> Option<Found<'_>> {
         let (id, chart) = (0..).zip(&self.0).find(|(_, chart)| chart.part.as_deref() == Some(path))?;

@@ -125,6 +125,25 @@ fn delivered(file: &File, recipes: &Recipes, foreign: &BTreeSet<Span>) -> Vec<St
     paths.filter_map(|path| folder(file, recipes, &path.value)).collect()
 }
 
+/// A path in each folder that some paths have a say in from outside: as its order, or in a component that this adds.
+pub(super) fn concerned<'f>(
+    files: impl Iterator<Item = &'f File>,
+    changing: &HashMap<String, Order<'_>>,
+    recipes: &Recipes,
+    paths: &BTreeSet<String>,
+) -> Vec<String> {
+    let asked = files.filter(|file| paths.contains(file.source.location()));
+    let adds_any = |(folder, order): &(&String, &Order<'_>)| {
+        let mut components = order.patches().filter_map(|item| join(folder, item.as_str()?));
+        components.any(|component| paths.iter().any(|path| is_below(path, &component)))
+    };
+    asked
+        .flat_map(|file| delivered(file, recipes, &BTreeSet::new()))
+        .chain(changing.iter().filter(adds_any).map(|(folder, _)| folder.clone()))
+        .map(|folder| format!("{folder}/kustomization.yaml"))
+        .collect()
+}
+
 /// Whether a file has single files applied, whatever kustomizations beside them say.
 fn only_picks(file: &File) -> bool {
     folders(file).all(|folder| folder.is_picked_from)
