@@ -31,6 +31,10 @@ fn a_release_makes_no_old_finding_new() {
 
     recipe("1.1.0");
     write("values.yaml", "pods: 4\n");
+    for file in ["tests/web_test.yaml", "values.schema.json", "README.md.gotmpl", "templates/NOTES.txt"] {
+        write(file, "{}\n");
+    }
+    git(chart.path(), &["add", "--all"]);
     write("templates/web.yaml", &format!("# The shop.\n{web}"));
     assert_eq!(news(chart.path()), "");
     for (values, definition) in [("pods: 2\n", "{{ .Values.pods }}"), ("pods: 3\n", "2")] {

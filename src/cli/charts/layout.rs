@@ -70,12 +70,20 @@ pub(super) fn outermost(recipes: &[PathBuf]) -> Vec<PathBuf> {
     folders.into_iter().filter(|folder| !is_inner(folder)).map(Path::to_owned).collect()
 }
 
-/// Whether templates or values of a chart, or of one beside it that it depends on, are among some files, which may be gone.
+/// Whether templates or values of a chart, or of one beside it that it depends on, are among the files of a commit.
 pub(super) fn is_made_of(folder: &Path, files: &[&Path]) -> bool {
     let is_part = |file: &Path| file.ends_with("values.yaml") || file.iter().any(|name| name == "templates");
-    let has_any = |chart: &Path| files.iter().any(|file| file.strip_prefix(chart).is_ok_and(is_part));
-    let needs_any = |recipe: Recipe| recipe.dependencies.iter().any(|it| has_any(&it.beside(folder)));
-    files.iter().copied().any(is_part) && (has_any(folder) || Recipe::read(folder).is_some_and(needs_any))
+    let parts_of = |chart: PathBuf| files.iter().filter(move |file| file.strip_prefix(&chart).is_ok_and(is_part));
+    let has_changed = |dependency: &Dependency| {
+        let chart = dependency.beside(folder);
+        let is_used = dependency.repository.starts_with("file://") && chart.is_dir();
+        let mut parts = parts_of(chart).peekable();
+        // Without a file that it had, all old findings of those that use it would count as new.
+        is_used && parts.peek().is_some() && parts.all(|file| file.is_file())
+    };
+    parts_of(folder.to_owned()).next().is_some()
+        || files.iter().copied().any(is_part)
+            && Recipe::read(folder).is_some_and(|it| it.dependencies.iter().any(has_changed))
 }
 
 impl Layout {

@@ -11,6 +11,9 @@ use crate::compose::{Rendering, helm};
 use crate::config::Settings;
 use crate::lint::File;
 
+/// How files of a chart end that have no say in what it prints.
+const UNPRINTED: &[&str] = &[".md", ".md.gotmpl", "/NOTES.txt", "/values.schema.json"];
+
 impl Rendered<'_> {
     /// What the charts came to with the files of then, whose `texts` were others. Those that cannot be rendered as they were
     /// are left out, so that all findings in them count as new.
@@ -63,6 +66,13 @@ impl Planned {
         let reads_files = |template| std::fs::read_to_string(template).is_ok_and(|text| text.contains(".Files"));
         let may_be_read = || layout.is_around(file) && layout.templates.iter().any(reads_files);
         let has_values = known.contains(file) || helm::is_for_environment(&within);
-        has_values && file.is_file() && !may_be_read() || file.extension().is_some_and(|ending| ending == "md")
+        let is_beside = if has_values { file.is_file() } else { self.is_of_tests(file) };
+        is_beside && !may_be_read() || UNPRINTED.iter().any(|ending| slashes(file).ends_with(ending))
+    }
+
+    /// Whether a file is for the tests of the chart, or of one that it uses.
+    fn is_of_tests(&self, file: &Path) -> bool {
+        let mut charts = self.layout.beside.iter().map(|(_, folder)| folder).chain([&self.layout.folder]);
+        charts.any(|chart| ["ci", "tests", "unittests"].iter().any(|folder| file.starts_with(chart.join(folder))))
     }
 }
