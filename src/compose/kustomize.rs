@@ -7,6 +7,7 @@
 //! Facts about the real tool are those of version 5.8.
 #![allow(clippy::result_large_err, reason = "an error is a problem for the user, and there are few")]
 
+mod absent;
 mod accumulate;
 mod config;
 mod fields;
@@ -40,6 +41,7 @@ mod vars;
 
 use std::collections::BTreeSet;
 
+pub(crate) use self::absent::{FINDS_NOTHING, missing_path};
 pub use self::accumulate::Kustomize;
 pub(crate) use self::files::join;
 pub use self::files::{Files, Found, Links};
@@ -49,7 +51,7 @@ pub use self::object::Object;
 pub use self::orders::Order;
 pub(crate) use self::patches::FINDS_NO;
 pub(crate) use self::replacements::HAS_NO_FIELD;
-pub(crate) use self::resources::{FINDS_NOTHING, NO_KUSTOMIZATION, OUTSIDE, missing_path};
+pub(crate) use self::resources::{NO_KUSTOMIZATION, OUTSIDE};
 use super::Open;
 use crate::model::{Problem, ProblemKind};
 use crate::source::SourceId;

@@ -19,6 +19,8 @@ pub(super) struct Kustomization<'s> {
     pub(super) problems: Vec<Problem>,
     /// Whether it names nothing that is there, and says nothing else; worked out when first asked for.
     pub(super) is_all_missing: OnceLock<bool>,
+    /// Whether it has a patch from outside of its folder; likewise.
+    pub(super) has_patch_outside: OnceLock<bool>,
 }
 
 /// Why there is none.
@@ -98,7 +100,14 @@ fn read(input: Input<'_>) -> Kustomization<'_> {
             "name the files that belong to it under `resources`, or write `resources: []` if there are none",
         ));
     }
-    Kustomization { input, root, is_component, problems, is_all_missing: OnceLock::new() }
+    Kustomization {
+        input,
+        root,
+        is_component,
+        problems,
+        is_all_missing: OnceLock::new(),
+        has_patch_outside: OnceLock::new(),
+    }
 }
 
 /// What to say of a kustomization that names nothing.
