@@ -69,6 +69,7 @@ fn other_files_change_a_chart() {
     let set = "apiVersion: argoproj.io/v1alpha1\nkind: ApplicationSet\nmetadata: {name: web}\nspec:\n  \
                generators: [{git: {files: [{path: 'sites/*.yaml'}]}}]\n  template:\n    metadata: {name: web}\n    \
                spec: {source: {path: charts/web, helm: {parameters: [{name: pods, value: '{{pods}}'}]}}}\n";
+    let packed = set.replace("path: charts/web", "repoURL: charts.shop.net, chart: web, targetRevision: 1.0.0");
     let overlay = |more: &str| format!("helmGlobals: {{chartHome: ../charts}}\nhelmCharts:\n- name: web\n{more}");
     let patch = "apiVersion: apps/v1\nkind: Deployment\nmetadata: {name: web}\nspec: {replicas: PODS}\n";
     let map = "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: size}\ndata:\n  values.yaml: |\n    pods: PODS\n";
@@ -78,6 +79,8 @@ fn other_files_change_a_chart() {
         &[(own, ""), (of_library, definition), ("charts/base/Chart.yaml", &library), ("charts/web/Chart.yaml", &user)],
         &[("apps/web.yaml", &release("  valuesFrom: [{kind: ConfigMap, name: size}]\n")), ("apps/size.yaml", map)],
         &[("apps/web.yaml", set), ("sites/eu.yaml", "pods: PODS\n")],
+        &[("apps/web.yaml", set), ("sites/eu.yaml", "pods: PODS\n"), ("sites/us.yaml", "pods: 3\n")],
+        &[("apps/web.yaml", &packed), ("sites/eu.yaml", "pods: PODS\n")],
         &[("prod/kustomization.yaml", &overlay("  valuesFile: ../sites/eu.yaml\n")), ("sites/eu.yaml", "pods: PODS\n")],
         &[("prod/kustomization.yaml", &overlay("patches: [{path: size.yaml}]\n")), ("prod/size.yaml", patch)],
         &[configured, ("sites/2.yaml", "pods: 2\n"), ("sites/3.yaml", "pods: 3\n"), ("sites/4.yaml", "pods: 4\n")],

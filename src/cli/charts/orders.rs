@@ -62,7 +62,11 @@ fn releases<'f>(
     if !text.contains("ApplicationSet") {
         return look(None);
     }
-    let is_right = |found: &Vec<Release>| found.iter().any(|release| chart_of(layouts, file, &release.chart).is_some());
+    let may_be_here = |release: &Release| match &release.package {
+        Some(package) => release.lacks.is_empty() && layouts.iter().any(|it| it.folder.ends_with(&package.name)),
+        None => chart_of(layouts, file, &release.chart).is_some(),
+    };
+    let is_right = |found: &Vec<Release>| found.iter().any(may_be_here);
     tops(file).into_iter().map(|top| look(Some(top))).find(is_right).unwrap_or_else(|| look(None))
 }
 

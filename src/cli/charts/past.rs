@@ -37,8 +37,10 @@ impl Rendered<'_> {
             let name = planned.given.title(&planned.layout, &plan.here);
             let today = now.1.iter().find(|it| it.name == name && it.part == planned.given.part);
             // A generator gives values from files that are no input of the rendering.
-            let is_like = |it: &Planned| it.layout.folder == planned.layout.folder && it.given.is_like(&planned.given);
-            let is_unchanged = changed.is_empty() && now.0.runs.iter().any(is_like);
+            let of_chart = now.0.runs.iter().filter(|it| it.layout.folder == planned.layout.folder);
+            let mut namesakes = of_chart
+                .filter(|it| it.given.part == planned.given.part && it.given.title(&it.layout, &plan.here) == name);
+            let is_unchanged = changed.is_empty() && namesakes.all(|it| it.given.is_like(&planned.given));
             if let Some(same) = today.filter(|it| is_unchanged && it.inputs.iter().all(is_same)) {
                 renderings.push(same.clone());
                 return false;

@@ -91,7 +91,7 @@ fn sources<'f>(files: impl Iterator<Item = &'f File>, wanted: &HashSet<&str>) ->
 
 /// Whether nobody runs what a file orders: a published chart shows strangers how to install it.
 fn is_only_shown(source: &Source) -> bool {
-    let mut words = source.location().strip_prefix(source.top()).unwrap_or("").split(['/', '-', '_', '.']);
+    let mut words = source.within_project().split(['/', '-', '_', '.']);
     Purpose::of(source) > Purpose::Trial
         || words.any(|word| ["doc", "example", "sample"].contains(&word.trim_end_matches('s')))
 }

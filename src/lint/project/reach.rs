@@ -53,9 +53,7 @@ impl Reported {
         chart: &Rendering,
         file: impl Fn(SourceId) -> Option<&'f File>,
     ) -> bool {
-        let is_template = |file: &File| {
-            file.source.location().get(file.source.top().len()..).is_some_and(|it| it.contains("templates/"))
-        };
+        let is_template = |file: &File| file.source.within_project().contains("templates/");
         chart.is_chart && chart.inputs.intersection(&self.given).filter_map(|id| file(*id)).any(|it| !is_template(it))
     }
 
