@@ -91,13 +91,20 @@ pub(super) fn in_folder(folder: &Path) -> Vec<Call> {
 }
 
 /// Whether a text gives a path, and no longer one, to `kubectl apply -k`; or a script to Kustomize without the option for
-/// files outside of the folder.
+/// files outside of the folder. A document that knows the option, or a comment, may tell what does not work.
 fn is_built_plainly(text: &str, path: &str, is_script: bool) -> bool {
+    let knows_option = text.contains("restrictor");
+    if knows_option && !is_script {
+        return false;
+    }
     let has_no_option = |rest: &&str| {
-        let command = rest.split(['\n', '|', '>']).next().unwrap_or(rest);
-        is_script && !command.contains('$') && !text.contains("restrictor")
+        let command = rest.split(['|', '>']).next().unwrap_or(rest);
+        is_script && !command.contains('$') && !knows_option
     };
-    let rests = text.split("apply -k ").skip(1).chain(text.split("kustomize build ").skip(1).filter(has_no_option));
+    let lines = text.lines().filter(|line| line.contains(path) && !line.trim_start().starts_with('#'));
+    let rests = lines.flat_map(|line| {
+        line.split("apply -k ").skip(1).chain(line.split("kustomize build ").skip(1).filter(has_no_option))
+    });
     rests.filter_map(|rest| rest.strip_prefix(path)).any(|rest| {
         !rest.trim_start_matches(['/', '.']).starts_with(|next: char| next.is_alphanumeric() || "-_$".contains(next))
     })

@@ -599,15 +599,19 @@ fn settings_that_a_generator_takes_in_tell_the_stop_time() {
 
 #[test]
 fn kubectl_takes_no_file_from_outside_of_the_folder() {
-    for (command, severity) in [
-        ("kubectl apply -k prod", "error"),
-        ("kustomize build --load-restrictor LoadRestrictionsNone prod | kubectl apply -f -", "info"),
+    let with_option = "kustomize build --load-restrictor LoadRestrictionsNone prod | kubectl apply -f -";
+    for (file, command, severity) in [
+        ("deploy.sh", "kubectl apply -k prod", "error"),
+        ("README.md", "kubectl apply -k prod", "error"),
+        ("deploy.sh", with_option, "info"),
+        ("deploy.sh", &format!("# kubectl apply -k prod fails\n{with_option}"), "info"),
+        ("README.md", &format!("`kubectl apply -k prod` fails. Run:\n{with_option}"), "info"),
     ] {
         let folder = project(&[
             ("prod/kustomization.yaml", "resources: [../service.yaml, ../web.yaml]\n"),
             ("service.yaml", SERVICE),
             ("web.yaml", &deployment("          image: registry.tide.net/tide:1")),
-            ("deploy.sh", command),
+            (file, command),
         ]);
         let (_, out, _) = run(&folder, &["--select", "kustomization-refused", "--output-format", "concise"]);
         assert_eq!(out.matches("[kustomization-refused]").count(), 1, "{out}");
