@@ -68,6 +68,7 @@ impl Repair {
     /// The fields that have to go, which a patch has to say: what it leaves out stays.
     pub(crate) fn removed(&self) -> impl Iterator<Item = &str> {
         self.changes.iter().filter_map(|change| match change {
+            Change::Replace { at, key, .. } if at.path.last() == Some(key) => None,
             Change::Remove { at } | Change::Replace { at, .. } => at.path.last().map(String::as_str),
             _ => None,
         })

@@ -14,6 +14,7 @@ mod several;
 mod shared;
 mod switches;
 mod templates;
+mod transformed;
 mod variants;
 mod versions;
 

@@ -32,6 +32,7 @@ mod layouts;
 mod live;
 mod mended;
 mod model;
+mod overlay_help;
 mod pages;
 mod picture;
 mod prose;

@@ -185,7 +185,8 @@ impl Cluster<'_> {
             && self.workloads_of_service(service).next().is_none()
             && !self.may_be_selected_later(service.object, selector)
             // Last, for it looks at all templates.
-            && !self.is_of_an_operator(selector)
+            && (!self.is_of_an_operator(selector)
+                || self.near_misses(service.object, selector).any(|near| matches!(near, NearMiss::ObjectLabels(_))))
     }
 
     /// Whether a Service or a budget asks for the name of an application that is here, be it with a slip. What others publish

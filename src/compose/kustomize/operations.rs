@@ -192,7 +192,7 @@ fn missing(root: &Node<'_>, path: &[String], place: Span) -> Problem {
     } else if last {
         "correct its path, or remove this operation, and the patch if it has no other"
     } else {
-        "add that first, or correct the path"
+        "correct the path, or add that first, but only to objects without it: `op: add` replaces what is there"
     };
     let related = (node.place, "it would be in here".to_owned());
     Problem { related: (known > 0).then_some(related), ..help(problem, step) }

@@ -229,7 +229,8 @@ pub(super) fn set_namespace<'s>(
         let first = *seen.entry(identity(object)).or_insert(index);
         is_new.push(first == index);
         if let Some(first) = objects.get(first).filter(|_| first != index) {
-            let spare = [object, first].into_iter().find(|object| object.kind() == "Namespace" && is_own(object));
+            let own = [object, first].into_iter().filter(|object| object.kind() == "Namespace" && is_own(object));
+            let spare = own.min_by_key(|it| it.earlier().last().map(|past| &*past.name) == namespace.as_str());
             problems.push(match spare {
                 Some(spare) => {
                     let kept = if std::ptr::eq(spare, first) { object } else { first };
@@ -360,6 +361,9 @@ static REPLICAS: &[Spec<'static>] = &[
     Spec::new("StatefulSet", "spec/replicas", true),
 ];
 
+/// Kinds with replicas that it does not know.
+const OTHER_WORKLOADS: &[&str] = &["CloneSet", "DeploymentConfig", "Rollout"];
+
 pub(super) fn set_replicas<'s>(state: &mut State<'s>, item: &Node<'s>) {
     let name = text(item, "name").unwrap_or("");
     let zero = Node { value: Value::Plain(Text::Written("0")), place: item.place };
@@ -380,6 +384,11 @@ pub(super) fn set_replicas<'s>(state: &mut State<'s>, item: &Node<'s>) {
     }
     if !is_found && !state.may_have_more() {
         let place = field(item, "name").map_or(item.place, |name| name.place);
+        let is_meant = |object: &&Object<'s>| object.is_or_was(name) && OTHER_WORKLOADS.contains(&object.kind());
+        if let Some(meant) = state.objects.iter().find(is_meant) {
+            let problem = refused(place, format!("Kustomize cannot set the replicas of {} `{name}`", meant.kind()));
+            return state.problems.push(help(problem, "write `replicas` in a patch for it, in place of this item"));
+        }
         let problem = refused(place, format!("there is no workload `{name}` whose replicas could be set"));
         let has_scale = |object: &&Object<'s>| specs.iter().any(|spec| spec.concerns(object));
         let known = state.objects.iter().filter(has_scale).map(Object::name);

@@ -72,7 +72,9 @@ impl<'w> Carrier<'w> {
         let otherwise = if is_chart {
             self.by_expression(rule.id, finding)
         } else {
-            self.help_beside_patch(rule.id, finding).or_else(|| self.with_replacement(finding, inside))
+            self.help_beside_patch(rule.id, finding)
+                .or_else(|| self.help_with_build(rule.id, finding, inside?, container.as_deref()))
+                .or_else(|| self.with_replacement(finding, inside))
         };
         let repair = finding.repair.as_ref().filter(|_| otherwise.is_none());
         let remarks = self.remarks(place).filter(|remark| !remark.is_key() || remark.place != span);

@@ -90,8 +90,8 @@ impl Carrier<'_> {
             _ if is_needed => {
                 return format!("; write `{key}: null` in its place: other overlays may need the number in `{path}`");
             }
-            // Labels of a kustomization are no patch.
-            (_, None | Some("commonLabels:" | "pairs:")) => String::new(),
+            // Labels and annotations of a kustomization are no patch.
+            (_, None | Some("commonAnnotations:" | "commonLabels:" | "pairs:")) => String::new(),
             (_, Some(above)) => format!(
                 "; remove `{above}` above it, too, and each key that is then empty: left so, it takes away all that `{path}` has there"
             ),

@@ -149,7 +149,7 @@ impl Project<'_> {
                 && !is_chart
                 && (diagnostic.finding.repair.is_some()
                     || is_edit
-                    || help.starts_with("add a `")
+                    || OTHER_EDITS.iter().any(|words| help.starts_with(words))
                     || ADDING.contains(&diagnostic.rule.id))
             {
                 let more = names.len().saturating_sub(NAMED);
@@ -270,6 +270,10 @@ fn lies_in(file: &str, folder: &str) -> bool {
 
 /// Rules that ask for something of which a second one is refused, or blocks.
 const ADDING: &[&str] = &["missing-pdb", "missing-prestop-delay"];
+
+/// How help begins that changes a base without naming a line to write.
+const OTHER_EDITS: &[&str] =
+    &["add a `", "delete ", "did you mean `", "if `", "narrow ", "raise ", "select ", "write at "];
 
 /// How many applications are named.
 const NAMED: usize = 3;

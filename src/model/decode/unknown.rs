@@ -3,7 +3,7 @@
 use std::cell::LazyCell;
 
 use super::{At, DROPPED, Fields, REQUIRED, Reader, Schema, wording};
-use crate::model::fields::{ACTIONS, Mapping, around_strings};
+use crate::model::fields::{ACTIONS, CUSTOM, Mapping, around_strings};
 use crate::model::placeholder;
 use crate::model::read::{Problem, ProblemKind};
 use crate::model::spelling::{self, Advice};
@@ -299,5 +299,14 @@ pub(super) fn stray(map: &str, entry: &Entry<'_>) -> Option<String> {
     match spelling::advice(entry.key, around_strings(map).filter(|_| is_block)?, None) {
         Some(Advice::Move(place, _)) => Some(place),
         _ => None,
+    }
+}
+
+impl Fields<'_, '_> {
+    /// Reports a field that other kinds have here, and that this one does without for a reason.
+    pub(in crate::model) fn has_no(&self, name: &str, reason: &'static str) {
+        if let Some(entry) = self.at.node.get(name) {
+            self.reader.misspelled(self.at, &CUSTOM, &entry, &Advice::Drop(reason));
+        }
     }
 }

@@ -65,6 +65,10 @@ pub(super) fn workload(kind: WorkloadKind, object: &Fields<'_, '_>, metadata: &M
         is_sole: is_said_to_be_sole(&spec),
         selector: match kind {
             WorkloadKind::ReplicationController | WorkloadKind::DeploymentConfig => plain_selector(&spec, "selector"),
+            WorkloadKind::KnativeService => {
+                spec.has_no("selector", "Knative finds its pods by itself");
+                None
+            }
             _ => selector(job.as_ref().unwrap_or(&spec), "selector"),
         },
         template,

@@ -1,0 +1,183 @@
+//! Help where the files fit together and the build has spoilt that: by labels and names for all, or by a list that a
+//! patch replaces. Kustomize knows the fields of Kubernetes' own kinds only.
+
+use super::carry::{Carrier, mapping_at};
+use crate::cluster::is_kustomization;
+use crate::compose::places::Piece;
+use crate::document::Document;
+use crate::finding::Finding;
+use crate::lint::locate::object_at;
+use crate::model::{Body, Field, Label, Object, Selector, WorkloadKind};
+use crate::source::Span;
+use crate::words::{list, noted};
+
+impl Carrier<'_> {
+    /// What to do about a finding in an object, if that is its cause. `container` is the one that it is about.
+    pub(super) fn help_with_build(
+        &self,
+        rule: &str,
+        finding: &Finding,
+        object: &Object,
+        container: Option<&str>,
+    ) -> Option<String> {
+        let other = || object_at(&self.world.file, finding.related.first()?.span);
+        let lost = |field| self.lost_with_list(object, finding.span, container?, field);
+        match rule {
+            "service-selects-nothing" | "pdb-selects-nothing" => self.labels_miss_pods(selector_of(object)?, other()?),
+            "pdb-overlap" => self
+                .selectors_made_one([object, other()?])
+                .or_else(|| self.budget_of_base([object, other()?], finding.help.as_deref()?)),
+            "misspelled-field" => self.selector_added(object, finding.span),
+            "autoscaler-target-missing" => self.target_renamed(object, other()?, finding.help.as_deref()?),
+            "object-rejected" => {
+                self.name_spoilt(object, finding.span).or_else(|| self.port_added(object, finding.span))
+            }
+            "missing-readiness-probe" => lost(&["readinessProbe"]),
+            "missing-prestop-delay" | "direct-pod-lb-drain-too-short" => lost(&["lifecycle", "preStop"]),
+            _ => None,
+        }
+    }
+
+    /// Labels for all have reached a selector and a workload, and not its pods.
+    fn labels_miss_pods(&self, selector: &Selector, object: &Object) -> Option<String> {
+        let Body::Workload(workload) = &object.body else { return None };
+        let pods = &workload.template.as_ref()?.labels;
+        let is_lacked = |it: &&Label| pods.value(&it.key) != it.value.known().map(String::as_str);
+        let lacked: Vec<&Label> = selector.labels.entries.iter().filter(is_lacked).collect();
+        let origin = |it: &Label| it.value.value_place().map(|place| self.world.origin(place));
+        let is_for_all = |it: &&Label| object.metadata.labels.entries.iter().any(|own| origin(own) == origin(it));
+        let has_cause = !lacked.is_empty() && lacked.iter().all(is_for_all);
+        let is_selected = |it: &&Label| workload.selector.iter().any(|own| own.labels.value(&it.key).is_some());
+        let both = if lacked.iter().any(is_selected) { " and the `selector`" } else { "" };
+        let keys: Vec<String> = lacked.iter().map(|it| format!("`{}`", it.key)).collect();
+        let (keys, kind) = (list(&keys), &object.kind.value);
+        let is_unknown =
+            matches!(workload.kind, WorkloadKind::Rollout | WorkloadKind::DeploymentConfig | WorkloadKind::CloneSet);
+        (is_unknown && has_cause).then(|| {
+            format!(
+                "Kustomize labels no pods of a {kind}: where a kustomization sets {keys}, write the same into the pod \
+                 template{both} by a patch"
+            )
+        })
+    }
+
+    /// Two budgets select by different values in their files, and by one in the end.
+    fn selectors_made_one(&self, budgets: [&Object; 2]) -> Option<String> {
+        let ([one, other], [first, second]) =
+            (budgets.map(selector_of), budgets.map(|it| selector_of(self.unbuilt(it)?)));
+        let (one, other, first, second) = (one?, other?, first?, second?);
+        let (key, _) = first.wanted().find(|&(key, value)| {
+            second.labels.value(key).is_some_and(|it| it != value)
+                && one.labels.value(key).is_some_and(|it| other.labels.value(key) == Some(it))
+        })?;
+        Some(format!(
+            "a kustomization overwrites `{key}`, by which they differ: give the pods of each another label of their own, \
+             and then its selector"
+        ))
+    }
+
+    /// An overlay adds a budget beside that of its base.
+    fn budget_of_base(&self, [own, other]: [&Object; 2], help: &str) -> Option<String> {
+        let note = format!("other overlays may need `{}`: do that to it only by a patch", other.name());
+        (self.is_of_base(other)? && !self.is_of_base(own)?).then(|| noted(help, &note))
+    }
+
+    /// Labels for all give a selector to each `Service`, also to that of Knative.
+    fn selector_added(&self, object: &Object, place: Span) -> Option<String> {
+        let is_it = matches!(&object.body, Body::Workload(it) if it.kind == WorkloadKind::KnativeService)
+            && self.text().get(place.start as usize..place.end as usize)? == "selector"
+            && is_kustomization(self.project.file(self.world.origin(place).source)?.source.location());
+        let help = "Kustomize adds it with these labels, and a Service of Knative has none: take `/spec/selector` away by \
+                    `op: remove` in `patchesJson6902`, which comes after them";
+        is_it.then(|| help.to_owned())
+    }
+
+    /// An autoscaler in a base has the name that its workload has there.
+    fn target_renamed(&self, autoscaler: &Object, workload: &Object, help: &str) -> Option<String> {
+        let Body::Autoscaler(body) = &autoscaler.body else { return None };
+        let (name, step) = (workload.name(), format!("write `name: {}`", workload.name()));
+        let is_it = body.target.as_ref()?.name.known()? == self.unbuilt(workload)?.name()
+            && self.is_of_base(autoscaler)?
+            && help.contains(&step);
+        let by_patch = format!("where a kustomization renames the workload, as to `{name}`, patch this name, too");
+        is_it.then(|| help.replacen(&step, &by_patch, 1))
+    }
+
+    /// A name is valid without its prefix or suffix.
+    fn name_spoilt(&self, object: &Object, place: Span) -> Option<String> {
+        let is_valid = |name: &str| name.bytes().all(|it| matches!(it, b'a'..=b'z' | b'0'..=b'9' | b'-'));
+        let written = self.unbuilt(object)?;
+        let is_it = object.metadata.name.value_place() == Some(place)
+            && written.span.contains(self.world.origin(place))
+            && is_valid(written.name())
+            && !is_valid(object.name());
+        is_it.then(|| {
+            format!("correct the `namePrefix` or `nameSuffix` that a kustomization adds to `{}`", written.name())
+        })
+    }
+
+    /// The name at a place is that of two ports, one of a patch: ports are merged by their numbers.
+    fn port_added(&self, object: &Object, place: Span) -> Option<String> {
+        let lists: Vec<Vec<&Field<String>>> = match &object.body {
+            Body::Service(service) => vec![service.ports.iter().map(|port| &port.name).collect()],
+            Body::Workload(workload) => {
+                let containers = workload.template.as_ref()?.spec.containers.iter();
+                containers.map(|it| it.ports.iter().map(|port| &port.name).collect()).collect()
+            }
+            _ => return None,
+        };
+        let is_own = |place| self.world.origin(object.span).contains(self.world.origin(place));
+        lists.iter().find_map(|names| {
+            let name = names.iter().find(|it| it.value_place() == Some(place))?.known();
+            let mut places = names.iter().filter(|it| it.known() == name).filter_map(|it| it.value_place());
+            let help = "a patch adds one beside the other: give the new one another name, or change the number of the old \
+                        one by `op: replace` of a JSON patch";
+            places.any(|other| is_own(other) != is_own(place)).then(|| help.to_owned())
+        })
+    }
+
+    /// A container at a place has what it lacks, the field at a path, in the list that a patch has replaced.
+    fn lost_with_list(&self, object: &Object, place: Span, container: &str, path: &[&str]) -> Option<String> {
+        let places = &self.world.rendering.places;
+        let field = |piece: Piece, key: &str| Some(places.entry(self.text(), &(piece.start..piece.end), key)?.1);
+        let pod = ["spec", "template", "spec"].into_iter().try_fold(self.piece(object.span)?, field)?;
+        if pod.place.contains(field(pod, "containers")?.place) {
+            return None;
+        }
+        let base = &self.project.file(pod.place.source)?.source;
+        let document = Document::around(base, pod.place)?;
+        let mut all = mapping_at(&document, pod.place)?.get("containers")?.value.items();
+        let old = all.find(|it| it.get("name").and_then(|name| name.value.as_str()) == Some(container))?;
+        path.iter().try_fold(old, |node, key| Some(node.get(key)?.value))?;
+        let new = *places.all_around(&self.world.range(place), pod.end).find(|it| field(**it, "name").is_some())?;
+        let lost = old.entries().filter(|it| field(new, it.key).is_none());
+        let lost: Vec<String> = lost.map(|it| format!("`{}`", it.key)).collect();
+        field(new, path.first()?).is_none().then(|| {
+            format!(
+                "this patch replaces the list of containers in `{}`, so that this one loses {}: write it in full here, \
+                 or change single fields by a JSON patch",
+                base.path,
+                lost.join(", ")
+            )
+        })
+    }
+
+    /// Whether an object comes from another kustomization than the one that was built.
+    fn is_of_base(&self, object: &Object) -> Option<bool> {
+        let file = self.project.file(self.world.origin(object.span).source)?;
+        Some(self.world.folder.as_deref()? != self.project.worlds?.user_of(file.source.location()))
+    }
+
+    /// An object as its file has it.
+    fn unbuilt(&self, object: &Object) -> Option<&Object> {
+        self.project.object_at(self.world.origin(object.span))
+    }
+}
+
+fn selector_of(object: &Object) -> Option<&Selector> {
+    match &object.body {
+        Body::Service(service) => service.selector.as_ref(),
+        Body::Budget(budget) => budget.selector.as_ref(),
+        _ => None,
+    }
+}

@@ -1,0 +1,149 @@
+//! An overlay may spoil a base that is right. Help leads to the overlay, and works when it is followed there.
+
+use crate::beside::first_finding;
+
+const TILL: &str = "\
+apiVersion: apps/v1
+kind: Deployment
+metadata: {name: till}
+spec:
+  replicas: 3
+  selector: {matchLabels: {app: till}}
+  template:
+    metadata: {labels: {app: till}}
+    spec:
+      containers:
+        - name: till
+          image: registry.shop.net/till:4
+          ports: [{containerPort: 8080, name: http}]
+          readinessProbe: {tcpSocket: {port: 8080}}
+          lifecycle: {preStop: {sleep: {seconds: 10}}}
+---
+apiVersion: v1
+kind: Service
+metadata: {name: till}
+spec: {selector: {app: till}, ports: [{port: 8080, name: http}]}
+---
+";
+
+const BUDGET: &str = "apiVersion: policy/v1\nkind: PodDisruptionBudget\nmetadata: {name: till}\n\
+                      spec: {maxUnavailable: 1, selector: {matchLabels: {app: till}}}\n---\n";
+
+fn rollout() -> String {
+    TILL.replace("apps/v1\nkind: Deployment", "argoproj.io/v1alpha1\nkind: Rollout") + BUDGET
+}
+
+/// The help of a rule for a base that `eu` takes as it is, and `prod` with some lines and objects; empty without a finding.
+fn help_with(rule: &str, base: &str, lines: &str, objects: &str) -> String {
+    let files = [
+        ("base/kustomization.yaml", "resources: [all.yaml]\n"),
+        ("base/all.yaml", base),
+        ("eu/kustomization.yaml", "resources: [../base]\n"),
+        ("prod/kustomization.yaml", &format!("resources: [../base, more.yaml]\n{lines}")),
+        ("prod/more.yaml", objects),
+    ];
+    first_finding(&format!("{rule},kustomization-refused"), &files)["help"].as_str().unwrap_or("").to_owned()
+}
+
+/// With the `wrong` lines the help has some words, and with the `right` ones nothing is found.
+#[track_caller]
+fn assert_leads(rule: &str, base: &str, wrong: &str, words: &str, right: &str) {
+    let help = help_with(rule, base, wrong, "");
+    assert!(help.contains(words), "{help}");
+    assert_eq!(help_with(rule, base, right, ""), "");
+}
+
+fn merge(kind: &str, spec: &str) -> String {
+    format!(
+        "patches: [{{target: {{kind: {kind}}}, patch: \"kind: {kind}\\nmetadata: {{name: till}}\\nspec: {spec}\"}}]\n"
+    )
+}
+
+fn replace(kind: &str, path: &str, value: &str) -> String {
+    format!("patches: [{{target: {{kind: {kind}}}, patch: '- {{op: replace, path: {path}, value: {value}}}'}}]\n")
+}
+
+#[test]
+fn labels_for_all_miss_the_pods_of_a_rollout() {
+    for labels in ["{env: prod}", "{shop.net/team: sales}"] {
+        let wrong = format!("commonLabels: {labels}\n");
+        let right = wrong.clone() + &merge("Rollout", &format!("{{template: {{metadata: {{labels: {labels}}}}}}}"));
+        let base = rollout().replacen("{name: till}", "{name: till, labels: {app: till}}", 1);
+        for rule in ["service-selects-nothing", "pdb-selects-nothing"] {
+            assert_leads(rule, &base, &wrong, "write the same into the pod template by a patch", &right);
+        }
+    }
+}
+
+#[test]
+fn labels_for_all_give_knative_a_selector() {
+    let base = "apiVersion: serving.knative.dev/v1\nkind: Service\nmetadata: {name: till}\n\
+                spec: {template: {spec: {containers: [{image: shop/till}]}}}\n";
+    let wrong = "commonLabels: {env: prod}\n";
+    let patch =
+        "patchesJson6902: [{target: {kind: Service, name: till}, patch: '- {op: remove, path: /spec/selector}'}]";
+    assert_leads("misspelled-field", base, wrong, "in `patchesJson6902`", &format!("{wrong}{patch}"));
+}
+
+#[test]
+fn no_budget_is_to_be_deleted_that_others_need() {
+    let both = [TILL, BUDGET].concat() + &[TILL, BUDGET].concat().replace("till", "desk");
+    assert_leads("pdb-overlap", &both, "commonLabels: {app: shop}", "overwrites `app`", "commonLabels: {env: prod}");
+    for name in ["name: all", "name: zone"] {
+        let help = help_with("pdb-overlap", &both, "", &BUDGET.replace("name: till", name));
+        assert!(help.contains("other overlays"), "{help}");
+    }
+}
+
+#[test]
+fn a_prefix_changes_names() {
+    let scaler = "apiVersion: keda.sh/v1alpha1\nkind: ScaledObject\nmetadata: {name: till}\nspec: {scaleTargetRef: {name: till}}\n";
+    let prefix = "namePrefix: prod-\n";
+    let right = replace("ScaledObject", "/spec/scaleTargetRef/name", "prod-till") + prefix;
+    assert_leads("autoscaler-target-missing", &[TILL, scaler].concat(), prefix, "patch this name, too", &right);
+    assert_leads("object-rejected", TILL, "namePrefix: Prod_", "correct the `namePrefix`", prefix);
+}
+
+#[test]
+fn a_rollout_gets_its_replicas_by_a_patch() {
+    let (wrong, right) = ("replicas: [{name: till, count: 5}]", merge("Rollout", "{replicas: 5}"));
+    assert_leads("single-replica", &rollout(), wrong, "write `replicas` in a patch", &right);
+}
+
+#[test]
+fn a_patch_replaces_the_containers_of_a_rollout() {
+    let wrong = merge("Rollout", "{template: {spec: {containers: [{name: till, image: registry.shop.net/till}]}}}");
+    let right = replace("Rollout", "/spec/template/spec/containers/0/image", "registry.shop.net/till");
+    for rule in ["missing-prestop-delay", "missing-readiness-probe"] {
+        assert_leads(rule, &rollout(), &wrong, "loses `ports`, `readinessProbe`, `lifecycle`", &right);
+    }
+}
+
+#[test]
+fn a_patch_adds_the_port_that_it_is_to_change() {
+    let of_pod = "{template: {spec: {containers: [{name: till, ports: [{containerPort: 90, name: http}]}]}}}";
+    for (kind, spec, path) in [
+        ("Service", "{ports: [{port: 90, name: http}]}", "/spec/ports/0/port"),
+        ("Deployment", of_pod, "/spec/template/spec/containers/0/ports/0/containerPort"),
+    ] {
+        assert_leads("object-rejected", TILL, &merge(kind, spec), "by `op: replace`", &replace(kind, path, "90"));
+    }
+}
+
+#[test]
+fn a_patch_is_not_to_take_away_the_selector_that_it_mends() {
+    let base = TILL.replacen("{name: till}", "{name: till, labels: {app: till}}", 1);
+    let spec = "{selector: {matchLabels: {app: pay}}, template: {metadata: {labels: {app: pay}}}}";
+    let help = help_with("service-selects-nothing", &base, &merge("Deployment", spec), "");
+    assert!(help.ends_with("so change it in `prod`)"), "{help}");
+}
+
+#[test]
+fn of_two_namespaces_the_one_stays_that_is_named() {
+    let namespace = |name| format!("apiVersion: v1\nkind: Namespace\nmetadata: {{name: {name}}}\n---\n");
+    for names in [["shop", "data"], ["data", "shop"]] {
+        let objects = names.map(namespace).concat() + &BUDGET.replace("name: till", "name: db, namespace: data");
+        let help = help_with("object-rejected", TILL, "namespace: shop", &objects);
+        assert!(help.starts_with("put Namespace `data`, and what is in it,"), "{help}");
+    }
+}
