@@ -44,6 +44,12 @@ pub(crate) fn seconds(duration: Duration) -> String {
     if duration == Duration::MAX { "an endless time".to_owned() } else { format!("{} s", duration.as_secs_f64()) }
 }
 
+/// What to do about a probe or a hook with two actions.
+pub(crate) const ONE_ACTION: &str = "keep one of them; a script in `exec` can do both";
+
+/// Who takes a field away with `null`, outside of charts.
+pub(crate) const BY_PATCH: &str = "a patch does it";
+
 /// Gives a line of its own to what was added to help behind a command, which is there to be copied.
 pub(crate) fn end_command(help: &mut String) {
     let Some((advice, rest)) = help.split_once("\n  kubectl") else { return };

@@ -1,7 +1,7 @@
 use crate::cluster::{Cluster, Feature, Of, Rejection, ServiceRejection, WorkloadRef, ZeroRejection, select_new};
 use crate::finding::{Finding, Severity};
 use crate::model::{Actions, Autoscaler, Service, Spanned, thousandths};
-use crate::words::OF_THE_PODS;
+use crate::words::{OF_THE_PODS, ONE_ACTION};
 
 pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
     for workload in cluster.workloads() {
@@ -155,7 +155,7 @@ fn finding(cluster: &Cluster, workload: WorkloadRef<'_>, rejection: &Rejection<'
             } else {
                 Finding::at(*place, format!("{refused}: {name} says two things to do, and may say one"))
                     .label("the second action")
-                    .help("keep one of them; a script in `exec` can do both")
+                    .help(ONE_ACTION)
             }
         }
         Rejection::Successes(container, probe, successes) => Finding::at(

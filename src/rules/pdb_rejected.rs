@@ -2,7 +2,7 @@ use crate::cluster::{BudgetRefusal, Cluster, Limit, Of, set_here};
 use crate::finding::Finding;
 use crate::model::{Amount, Budget, Spanned};
 use crate::repair::Repair;
-use crate::words::{write_instead, write_number};
+use crate::words::{BY_PATCH, write_instead, write_number};
 
 pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
     for budget in cluster.budgets() {
@@ -99,7 +99,7 @@ fn keep_one(
 ) -> (String, Option<Repair>) {
     let spec = budget.spec.as_ref().map(|spec| spec.span);
     let without = |field| spec.map(|spec| Repair::risky(format!("remove `{field}`")).remove(spec, &[field]));
-    let removal = |field| format!("remove `{field}`; a patch does it with `{field}: null`");
+    let removal = |field| format!("remove `{field}`; {BY_PATCH} with `{field}: null`");
     // Charts write an empty text for the one that is not meant.
     let is_amount = |amount: &Spanned<Amount>| !matches!(amount.value, Amount::Text(_));
     let allowed = [Limit::MinAvailable(min), Limit::MaxUnavailable(max)].map(|it| cluster.would_allow(budget, it));

@@ -9,6 +9,7 @@ mod chart_changes;
 mod chart_help;
 mod chart_registries;
 mod chart_releases;
+mod chart_values;
 mod charts;
 mod cli;
 mod cluster;

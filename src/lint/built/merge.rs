@@ -121,8 +121,12 @@ impl Project<'_> {
             let help = diagnostic.finding.help.as_deref().unwrap_or_default();
             let takes_away = super::taken_away(help);
             let is_edit = ["add `", "remove `", "set `", "write `"].iter().any(|verb| help.starts_with(verb));
-            // The strategy that is wrong for most may be the only one for the rest.
-            let few = if diagnostic.rule.group == Group::Rollout { built.of } else { built.of.div_ceil(2) };
+            // The strategy that is wrong for most may be the only one for the rest, and so may a field that is refused.
+            let few = if diagnostic.rule.group == Group::Rollout || diagnostic.rule.id == "object-rejected" {
+                built.of
+            } else {
+                built.of.div_ceil(2)
+            };
             if !is_chart
                 && names.len() < built.of
                 && leaves_others_alone(diagnostic.rule, diagnostic.finding.span, users, &names)

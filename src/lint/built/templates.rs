@@ -11,7 +11,7 @@ use crate::compose::{Offer, Remark, SELECTOR};
 use crate::finding::{Finding, Label};
 use crate::lint::{Fields, File, locate};
 use crate::source::Span;
-use crate::words::noted;
+use crate::words::{BY_PATCH, ONE_ACTION, noted};
 use crate::yaml::indentation;
 
 impl Carrier<'_> {
@@ -98,6 +98,13 @@ impl Carrier<'_> {
             // Files of values are merged.
             "update-strategy-rejected" if is_block() => {
                 help.replacen("remove the `rollingUpdate` block", "write `rollingUpdate: null` in the values", 1)
+            }
+            "object-rejected" if help == ONE_ACTION && is_block() => {
+                "keep one of them: files of values are merged, so a later one has to give the other action `null`"
+                    .to_owned()
+            }
+            "pdb-rejected" if (is_of_values || is_block()) && help.contains(BY_PATCH) => {
+                help.replace(BY_PATCH, "a file of values does it")
             }
             _ => self.by_key(&help, place).unwrap_or(help),
         };
@@ -233,15 +240,15 @@ impl Carrier<'_> {
     /// What to do where the help names something of another object that an expression prints: with other values, in another
     /// release or in the next round of a loop that is another word.
     pub(super) fn by_expression(&self, rule: &str, finding: &Finding) -> Option<String> {
+        if rule == "backend-port-unresolved" {
+            return self.port_by_expression(finding);
+        }
         let (before, rest) = finding.help.as_ref().filter(|_| NAMING.contains(&rule))?.split_once("write `")?;
         let (line, rest) = rest.split_once('`')?;
         let (key, value) = line.split_once(": ")?;
         let other = locate::object_at(&self.world.file, finding.related.first()?.span)?;
-        let read =
-            |piece: &Piece| Some(self.text().get(piece.start as usize..piece.end as usize)?.trim_matches(['"', '\'']));
         let theirs = if matches!(key, "port" | "targetPort") { "name" } else { key };
-        let is_printed = |pair: &[Piece]| matches!(pair, [key, it] if !it.verbatim && read(key) == Some(theirs) && read(it) == Some(value));
-        self.pieces_of(other.span).windows(2).any(is_printed).then(|| {
+        self.is_printed_in(other.span, theirs, value).then(|| {
             let kind = &other.kind.value;
             // Values hold no expressions.
             if matches!(key, "port" | "targetPort") && self.remarks(finding.span).any(Remark::is_key) {
@@ -250,6 +257,23 @@ impl Carrier<'_> {
                 format!("{before}give `{key}` the expression that prints `{value}` in the {kind}{rest}")
             }
         })
+    }
+
+    /// The same for the number of a Service's port, which a template of a route has written out.
+    fn port_by_expression(&self, finding: &Finding) -> Option<String> {
+        let help = finding.help.as_deref()?;
+        let (number, _) = help.strip_prefix("ask for port ")?.split_once(',')?;
+        let service = locate::object_at(&self.world.file, finding.related.first()?.span)?;
+        (self.is_printed_in(service.span, "port", number) && !self.remarks(finding.span).any(Remark::is_key))
+            .then(|| noted(help, "by the expression that prints it there: other values give it another number"))
+    }
+
+    /// Whether an expression has printed the value of a field in an object.
+    fn is_printed_in(&self, object: Span, field: &str, value: &str) -> bool {
+        let read =
+            |piece: &Piece| Some(self.text().get(piece.start as usize..piece.end as usize)?.trim_matches(['"', '\'']));
+        let is_it = |pair: &[Piece]| matches!(pair, [key, it] if !it.verbatim && read(key) == Some(field) && read(it) == Some(value));
+        self.pieces_of(object).windows(2).any(is_it)
     }
 
     /// What stands at a place of the files.

@@ -1,0 +1,41 @@
+//! Values for production may spoil a chart that is right with its own.
+
+use crate::chart_help::advises;
+use crate::charts::{BUDGET_OF_WEB, WEB, begin_chart, severities};
+
+#[test]
+fn later_values_take_a_field_away_with_null() {
+    let pod = "apiVersion: v1\nkind: Pod\nmetadata: {name: till}\nspec:\n  containers:\n  - name: till\n    \
+               image: shop/till:4\n    readinessProbe:\n      {{- toYaml .Values.block | nindent 6 }}\n";
+    let budget = [WEB, "---\n", BUDGET_OF_WEB, "  {{- toYaml .Values.block | nindent 2 }}\n"].concat();
+    for (rule, template, [old, new], value) in [
+        ("object-rejected", pod, ["httpGet", "tcpSocket"], "{port: 80}"),
+        ("pdb-rejected", &budget, ["minAvailable", "maxUnavailable"], "1"),
+    ] {
+        let Some((chart, write)) = begin_chart("") else { return };
+        write("templates/web.yaml", template);
+        write("values.yaml", &format!("block:\n  {old}: {value}\n"));
+        write("values-prod.yaml", &format!("block:\n  {new}: {value}\n"));
+        advises(&chart, rule, " of values ");
+        write("values-prod.yaml", &format!("block:\n  {new}: {value}\n  {old}: null\n"));
+        assert!(severities(&chart, rule).is_empty());
+    }
+}
+
+#[test]
+fn a_template_is_not_to_be_changed_for_one_file_of_values() {
+    let template = "apiVersion: v1\nkind: Service\nmetadata: {name: web}\nspec:\n  type: {{ .Values.type }}\n  \
+                    selector: {app: web}\n  ports:\n  - port: {{ .Values.port }}\n    nodePort: 30080\n---\n\
+                    apiVersion: networking.k8s.io/v1\nkind: Ingress\nmetadata: {name: web}\n\
+                    spec: {defaultBackend: {service: {name: web, port: {number: 80}}}}\n";
+    for (values, rule, words) in [
+        ("port: 81\n", "backend-port-unresolved", "by the expression that prints it there"),
+        ("type: ClusterIP\n", "object-rejected", "1 other rendering may need this line as it is"),
+    ] {
+        let Some((chart, write)) = begin_chart("") else { return };
+        write("templates/web.yaml", template);
+        write("values.yaml", "type: NodePort\nport: 80\n");
+        write("values-prod.yaml", values);
+        advises(&chart, rule, words);
+    }
+}
