@@ -126,6 +126,8 @@
 - {name: vaultwarden, source: "https://github.com/guerzon/vaultwarden/issues/27"}
 - {name: vaultwarden/server, source: "https://github.com/guerzon/vaultwarden/issues/27"}
 - {name: verdaccio, source: "https://github.com/verdaccio/verdaccio/issues/103"}
+- {name: virtuoso, source: "https://github.com/tenforce/docker-virtuoso/pull/19"}
+- {name: virtuoso-opensource-7, source: "https://github.com/openlink/virtuoso-opensource/issues/996"}
 - {name: wg-easy, source: "https://github.com/wg-easy/wg-easy/issues/1476"}
 - {name: wiremock, source: "https://wiremock.org/docs/verifying/"}
 - {name: woodpecker-server, source: "https://github.com/woodpecker-ci/helm/issues/42"}

@@ -9,6 +9,7 @@
 - {name: clockwork, why: each Clockwork starts what is due, source: "https://github.com/Rykian/clockwork#use-with-queueing"}
 - {name: dagster-daemon, words: [run], why: Dagster may have one daemon, source: "https://docs.dagster.io/deployment/overview"}
 - {name: deploy.master.Master, why: without ZooKeeper each Spark master leads a cluster, source: "https://spark.apache.org/docs/latest/spark-standalone.html#standby-masters-with-zookeeper"}
+- {name: diun, why: each Diun keeps to itself which images it has reported, source: "https://github.com/crazy-max/diun/blob/v3.0.0/internal/db/manifest.go"}
 - {name: elastalert, why: each ElastAlert sends every alert, source: "https://github.com/YelpArchive/elastalert/issues/393"}
 - {name: elastalert2, why: each ElastAlert sends every alert, source: "https://github.com/YelpArchive/elastalert/issues/393"}
 - {name: external-dns, why: ExternalDNS elects no leader, source: "https://github.com/kubernetes-sigs/external-dns/issues/5978"}
