@@ -197,7 +197,10 @@ impl Cluster<'_> {
         }
         let (step, repair) = self.minding_spread([workload], (step, repair));
         if !self.would_block_pods_of(budget, workload) {
-            return (step, repair);
+            return match self.step_for_placeholder(budget, [workload]) {
+                Some(first) => (format!("{step}; {first}"), None),
+                None => (step, repair),
+            };
         }
         if !is_counted(workload) {
             return (

@@ -20,16 +20,32 @@ impl Cluster<'_> {
 
     /// The same for a finding whose help lets a budget hold pods that it does not hold today.
     pub fn minding_stalls(&self, budget: Of<'_, Budget>, mut finding: Finding) -> Finding {
-        let is_untried = self.workloads_of_budget(budget).any(|it| self.has_open_count(it));
+        let is_untried =
+            budget.max_unavailable.is_unknown() || self.workloads_of_budget(budget).any(|it| self.has_open_count(it));
         finding.repair = finding.repair.map(|repair| repair.risky_if(is_untried));
         let uncountable = self.uncountable(budget).filter(|_| !self.guards_only_daemons(budget));
         let counting =
             uncountable.map(|it| format!("{}: else it allows no eviction", self.counting_advice(budget, it)));
         let step = counting.or_else(|| self.workloads_of_budget(budget).find_map(|it| self.step_for_spread(it)));
+        let keeps_amount = || self.budget_refusal(budget).is_some() && !self.would_block_once_valid(budget);
+        let step = step
+            .or_else(|| self.step_for_placeholder(budget, self.workloads_of_budget(budget)).filter(|_| keeps_amount()));
         match step.zip(finding.help.clone()) {
             Some((step, help)) => finding.help(format!("{help}; {step}")).repair(None),
             None => finding,
         }
+    }
+
+    /// What to check before a budget counts whose minimum is filled in later, or the number of its pods.
+    pub(super) fn step_for_placeholder<'c>(
+        &self,
+        budget: Of<'_, Budget>,
+        workloads: impl IntoIterator<Item = WorkloadRef<'c>>,
+    ) -> Option<String> {
+        let is_open = budget.min_available.is_unknown()
+            || !budget.min_available.is_absent() && workloads.into_iter().any(|it| self.has_open_count(it));
+        let step = "first see that there are always more pods than `minAvailable` asks for, or it blocks every drain";
+        (is_open && budget.max_unavailable.is_absent()).then(|| step.to_owned())
     }
 
     /// Whether a budget has no other pods than those which a drain passes by.

@@ -114,9 +114,12 @@ impl Cluster<'_> {
     /// What to mind where an object that is refused today would block drains, take pods away, or add one where one may run.
     pub fn harm_once_served(&self, Of { id, object, .. }: Of<'_, Object>) -> Option<String> {
         match &object.body {
-            Body::Budget(body) => self
-                .would_block_once_valid(Of { id, object, body })
-                .then(|| "change its amount with that, which allows no eviction".to_owned()),
+            Body::Budget(body) => {
+                let budget = Of { id, object, body: &**body };
+                self.would_block_once_valid(budget)
+                    .then(|| "change its amount with that, which allows no eviction".to_owned())
+                    .or_else(|| self.step_for_placeholder(budget, self.workloads_of_budget(budget)))
+            }
             Body::Autoscaler(body) => {
                 let workload = self.named_by(Of { id, object, body }, body.target.as_ref()?)?;
                 if let Some(rival) = self.rival_over(workload, object) {
