@@ -29,7 +29,7 @@ fn a_release_makes_no_old_finding_new() {
     commit(chart.path());
     assert_eq!(severities(&chart, "missing-prestop-delay"), ["warning"]);
 
-    recipe("1.1.0");
+    recipe("1.1.0\nannotations: {artifacthub.io/changes: one more pod}");
     write("values.yaml", "pods: 4\n");
     for file in ["tests/web_test.yaml", "values.schema.json", "README.md.gotmpl", "templates/NOTES.txt"] {
         write(file, "{}\n");

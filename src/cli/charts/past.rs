@@ -10,6 +10,7 @@ use crate::cli::paths::slashes;
 use crate::compose::{Rendering, helm};
 use crate::config::Settings;
 use crate::lint::File;
+use crate::source::SourceId;
 
 /// How files of a chart end that have no say in what it prints.
 const UNPRINTED: &[&str] = &[".md", ".md.gotmpl", "/NOTES.txt", "/values.schema.json"];
@@ -57,9 +58,7 @@ impl Planned {
     fn can_undo(&self, file: &Path, then: &str, known: &BTreeSet<PathBuf>) -> bool {
         let layout = &self.layout;
         if file.ends_with(CHART) {
-            let matters = |line: &&str| !line.starts_with("version:") && !line.starts_with("appVersion:");
-            let is_same = |now: String| now.lines().filter(matters).eq(then.lines().filter(matters));
-            return std::fs::read_to_string(file).is_ok_and(is_same);
+            return std::fs::read_to_string(file).is_ok_and(|now| parts_in(&now) == parts_in(then));
         }
         if layout.templates.iter().chain(layout.values.iter().map(|(file, _)| file)).any(|own| own == file) {
             return true;
@@ -77,4 +76,11 @@ impl Planned {
         let mut charts = self.layout.beside.iter().map(|(_, folder)| folder).chain([&self.layout.folder]);
         charts.any(|chart| ["ci", "tests", "unittests"].iter().any(|folder| file.starts_with(chart.join(folder))))
     }
+}
+
+/// What a `Chart.yaml` says about which files make the chart. All else Helm takes from the old text.
+fn parts_in(recipe: &str) -> Option<[Option<String>; 4]> {
+    let parsed = helm::first(SourceId(0), recipe)?;
+    let root = parsed.trees.first()?.root();
+    Some(["apiVersion", "name", "type", "dependencies"].map(|key| Some(root.get(key)?.value.to_json())))
 }
