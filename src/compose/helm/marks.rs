@@ -34,22 +34,30 @@ pub fn mark(templates: &[&str], names: &[String]) -> Vec<Option<Marked>> {
         let defines = pieces.iter().flatten().filter(|piece| piece.kind == Kind::Define);
         defined.extend(defines.filter_map(|piece| first_string(text.get(piece.text.clone())?)));
     }
+    let are_parsed = templates.iter().any(|text| text.contains(".Template.BasePath") && text.contains("fromYaml"));
     let all = templates.iter().zip(&read).zip(names).enumerate();
     all.map(|(number, ((text, pieces), name))| {
         let pieces = pieces.as_ref()?;
-        Some(Marked { plain: plain(text, pieces, name), marked: marked(number, text, pieces, &defined)? })
+        Some(Marked { plain: plain(text, pieces, name, are_parsed), marked: marked(number, text, pieces, &defined)? })
     })
     .collect()
 }
 
-/// The definitions of a template, and a line that prints its marked text.
-fn plain(text: &str, pieces: &[Piece], name: &str) -> String {
-    let mut out = String::new();
+/// The definitions of a template, and a line that prints its marked text. Where templates `are_parsed` by one another,
+/// who includes this one gets its own text: Helm makes `.Template` anew for each file that it renders.
+fn plain(text: &str, pieces: &[Piece], name: &str, are_parsed: bool) -> String {
+    let (mut out, mut own) = (String::new(), String::new());
     let mut depth = 0_usize;
     let mut from = None;
     for piece in pieces {
         if piece.kind == Kind::Define && depth == 0 {
             from = Some(piece.place.start);
+        }
+        match text.get(piece.text.clone()).filter(|_| are_parsed && from.is_none()) {
+            Some(words) if piece.kind == Kind::Text => own += words,
+            Some(words) if own.ends_with('{') => own += &format!(" {{{{- {words} }}}}"),
+            Some(words) => own += &format!("{{{{ {words} }}}}"),
+            None => {}
         }
         if piece.kind.opens() {
             depth += 1;
@@ -62,7 +70,12 @@ fn plain(text: &str, pieces: &[Piece], name: &str) -> String {
             }
         }
     }
-    out + &format!("\nlameduck: !!binary {{{{ include (printf \"%s/{name}\" .Template.BasePath) . | b64enc }}}}\n")
+    let line = format!("\nlameduck: !!binary {{{{ include (printf \"%s/{name}\" .Template.BasePath) . | b64enc }}}}\n");
+    if !are_parsed {
+        return out + &line;
+    }
+    let begin = "{{ $_ := set .Template \"lameduck\" true }}";
+    out + &format!("{{{{ if .Template.lameduck }}}}{own}{{{{ else }}}}{begin}{line}{{{{ end }}}}")
 }
 
 fn marked(number: usize, text: &str, pieces: &[Piece], defined: &BTreeSet<&str>) -> Option<String> {
