@@ -76,6 +76,18 @@ fn labels_for_all_miss_the_pods_of_a_rollout() {
 }
 
 #[test]
+fn a_budget_is_not_to_block_once_it_has_the_right_pods() {
+    let both = [TILL, BUDGET].concat() + &[TILL, BUDGET].concat().replace("till", "desk");
+    for (rule, base, words) in
+        [("pdb-selects-nothing", rollout(), "or it blocks every drain"), ("pdb-overlap", both, "has to be below")]
+    {
+        let help =
+            help_with(rule, &base.replace("maxUnavailable: 1", "minAvailable: 3"), "commonLabels: {app: shop}", "");
+        assert!(help.contains("a kustomization") && help.contains(words), "{help}");
+    }
+}
+
+#[test]
 fn labels_for_all_give_knative_a_selector() {
     let base = "apiVersion: serving.knative.dev/v1\nkind: Service\nmetadata: {name: till}\n\
                 spec: {template: {spec: {containers: [{image: shop/till}]}}}\n";
@@ -114,9 +126,27 @@ fn a_rollout_gets_its_replicas_by_a_patch() {
 fn a_patch_replaces_the_containers_of_a_rollout() {
     let wrong = merge("Rollout", "{template: {spec: {containers: [{name: till, image: registry.shop.net/till}]}}}");
     let right = replace("Rollout", "/spec/template/spec/containers/0/image", "registry.shop.net/till");
-    for rule in ["missing-prestop-delay", "missing-readiness-probe"] {
-        assert_leads(rule, &rollout(), &wrong, "loses `ports`, `readinessProbe`, `lifecycle`", &right);
+    let by_name = rollout().replace("{port: 8080, name: http}", "{port: 80, targetPort: http}");
+    for (rule, base) in [
+        ("missing-prestop-delay", rollout()),
+        ("missing-readiness-probe", rollout()),
+        ("service-target-port-unresolved", by_name),
+    ] {
+        assert_leads(rule, &base, &wrong, "loses `ports`, `readinessProbe`, `lifecycle`", &right);
+        assert_eq!(help_with(rule, &base, &format!("{wrong}openapi: {{path: https://shop.net/schema.json}}"), ""), "");
     }
+}
+
+#[test]
+fn the_configuration_of_argo_counts_without_the_network() {
+    let of_argo =
+        "configurations: [https://argoproj.github.io/argo-rollouts/features/kustomize/rollout-transform.yaml]\n";
+    let lines =
+        format!("{of_argo}namePrefix: prod-\ncommonLabels: {{env: prod}}\nreplicas: [{{name: till, count: 1}}]");
+    assert!(help_with("single-replica", &rollout(), &lines, "").contains("`count: 2`"));
+    let scaler = "apiVersion: autoscaling/v2\nkind: HorizontalPodAutoscaler\nmetadata: {name: till}\n\
+                  spec: {maxReplicas: 5, scaleTargetRef: {apiVersion: argoproj.io/v1alpha1, kind: Rollout, name: till}}\n";
+    assert_leads("autoscaler-target-missing", &(rollout() + scaler), "namePrefix: prod-", "patch this name", &lines);
 }
 
 #[test]

@@ -257,10 +257,11 @@ impl<'s> Kustomize<'s> {
             let problem = refused(version.place, "`kustomize build` has no OpenAPI document of this version");
             state.problems.push(help(problem, "write `v1.21.2`, or remove `openapi`"));
         }
-        if let Some(path) = openapi.and_then(|openapi| field(openapi, "path"))
-            && let Some(input) = self.part(state, path, level)
-        {
-            state.schema = read::documents(input, Rules::Settings).values.into_iter().next();
+        if let Some(path) = openapi.and_then(|openapi| field(openapi, "path")) {
+            state.schema = match self.part(state, path, level) {
+                Some(input) => read::documents(input, Rules::Settings).values.into_iter().next(),
+                None => Some(Node { value: Value::Null, place: path.place }),
+            };
         }
         state.look_around();
         for entry in items(root, "resources").iter().chain(items(root, "bases")) {
@@ -281,6 +282,9 @@ impl<'s> Kustomize<'s> {
     /// `configurations` and `crds`.
     fn configure(&self, state: &mut State<'s>, root: &Node<'s>, level: &Level<'_>) {
         for entry in items(root, "configurations") {
+            if entry.as_str().is_some_and(|it| is_remote(it) && it.ends_with("/rollout-transform.yaml")) {
+                state.config.add_rollouts();
+            }
             let Some(input) = self.part(state, entry, level) else { continue };
             let documents = read::documents(input, Rules::Settings);
             state.problems.extend(documents.errors.into_iter().map(super::syntax));

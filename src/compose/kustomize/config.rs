@@ -50,6 +50,28 @@ impl<'s> Config<'s> {
         }
     }
 
+    /// Adds those fields of the configuration that Argo publishes by which a Rollout and other objects find one another.
+    /// Source: argo-rollouts `docs/features/kustomize/rollout-transform.yaml`.
+    pub(super) fn add_rollouts(&mut self) {
+        let field = |path| Spec::new("Rollout", path, true);
+        merge(&mut self.replicas, vec![field("spec/replicas")]);
+        merge(
+            &mut self.common_labels,
+            vec![field("spec/selector/matchLabels"), field("spec/template/metadata/labels")],
+        );
+        for (named, by, path) in [
+            ("Rollout", "HorizontalPodAutoscaler", "spec/scaleTargetRef/name"),
+            ("PersistentVolumeClaim", "Rollout", "spec/template/spec/volumes/persistentVolumeClaim/claimName"),
+            ("Service", "Rollout", "spec/strategy/blueGreen/activeService"),
+            ("Service", "Rollout", "spec/strategy/blueGreen/previewService"),
+            ("Service", "Rollout", "spec/strategy/canary/canaryService"),
+            ("Service", "Rollout", "spec/strategy/canary/stableService"),
+        ] {
+            let target = Target { group: "".into(), version: "".into(), kind: named.into() };
+            self.references.push(Reference { target, field: Spec::new(by, path, false) });
+        }
+    }
+
     /// Adds what the OpenAPI definitions of custom kinds say about their fields, by the marks of `crds`.
     pub(super) fn add_definitions(&mut self, file: &Node<'s>) -> Result<(), Problem> {
         if file.get("apiVersion").is_some_and(|version| version.as_str().is_some()) {

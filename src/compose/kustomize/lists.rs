@@ -75,9 +75,16 @@ impl<'t> Type<'t> {
     }
 }
 
+/// Kinds with replicas and a pod template that Kustomize does not know.
+pub(super) const OTHER_WORKLOADS: &[&str] = &["CloneSet", "DeploymentConfig", "Rollout"];
+
 /// The type of an object. A document of a project's own stands for that of Kubernetes.
 pub(super) fn type_of<'t>(api_version: &str, kind: &str, own: Option<&'t Node<'t>>) -> Type<'t> {
-    if let Some(own) = own {
+    // People fetch one to have these merged.
+    if own.is_some_and(Node::is_null) && OTHER_WORKLOADS.contains(&kind) {
+        return Type::Known(&WORKLOAD);
+    }
+    if let Some(own) = own.filter(|own| !own.is_null()) {
         let all = own.get("definitions").unwrap_or(own);
         let is_it = |definition: &&Node<'_>| {
             definition.get("x-kubernetes-group-version-kind").map_or(&[][..], Node::items).iter().any(|one| {

@@ -52,7 +52,7 @@ pub(super) struct State<'s> {
     /// Which objects are there, by their identities. It holds while resources are added.
     pub(super) seen: HashMap<u64, Seen>,
     pub(super) work: u64,
-    /// The project's own OpenAPI document.
+    /// The project's own OpenAPI document; null for one that cannot be read here.
     pub(super) schema: Option<Node<'s>>,
 }
 

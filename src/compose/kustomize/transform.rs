@@ -8,6 +8,7 @@ use super::files::Found;
 use super::format::{self, entry, field, help, is_on, items, refused, text};
 use super::images::{IMAGES, Image};
 use super::labels::{self, ANNOTATIONS, EVERYWHERE, Reach};
+use super::lists::OTHER_WORKLOADS;
 use super::names::{self, NAMES, NAMESPACES, Subjects};
 use super::object::{Affix, Object};
 use super::patches::{self, How, Patch};
@@ -360,9 +361,6 @@ static REPLICAS: &[Spec<'static>] = &[
     Spec::new("ReplicaSet", "spec/replicas", true),
     Spec::new("StatefulSet", "spec/replicas", true),
 ];
-
-/// Kinds with replicas that it does not know.
-const OTHER_WORKLOADS: &[&str] = &["CloneSet", "DeploymentConfig", "Rollout"];
 
 pub(super) fn set_replicas<'s>(state: &mut State<'s>, item: &Node<'s>) {
     let name = text(item, "name").unwrap_or("");

@@ -265,7 +265,7 @@ impl Carrier<'_> {
         let (number, _) = help.strip_prefix("ask for port ")?.split_once(',')?;
         let service = locate::object_at(&self.world.file, finding.related.first()?.span)?;
         (self.is_printed_in(service.span, "port", number) && !self.remarks(finding.span).any(Remark::is_key))
-            .then(|| noted(help, "by the expression that prints it there: other values give it another number"))
+            .then(|| noted(help, "by the expression that prints it there: other values may give it another number"))
     }
 
     /// Whether an expression has printed the value of a field in an object.

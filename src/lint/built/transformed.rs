@@ -20,17 +20,26 @@ impl Carrier<'_> {
         object: &Object,
         container: Option<&str>,
     ) -> Option<String> {
+        let help = finding.help.as_deref()?;
         let other = || object_at(&self.world.file, finding.related.first()?.span);
         let lost = |field| self.lost_with_list(object, finding.span, container?, field);
         match rule {
-            "service-selects-nothing" | "pdb-selects-nothing" => self.labels_miss_pods(selector_of(object)?, other()?),
-            "pdb-overlap" => self
-                .selectors_made_one([object, other()?])
-                .or_else(|| self.budget_of_base([object, other()?], finding.help.as_deref()?)),
+            "service-selects-nothing" | "pdb-selects-nothing" => {
+                self.labels_miss_pods(selector_of(object)?, other()?, help)
+            }
+            "pdb-overlap" => {
+                self.selectors_made_one([object, other()?]).or_else(|| self.budget_of_base([object, other()?], help))
+            }
             "misspelled-field" => self.selector_added(object, finding.span),
-            "autoscaler-target-missing" => self.target_renamed(object, other()?, finding.help.as_deref()?),
+            "autoscaler-target-missing" => self.target_renamed(object, other()?, help),
             "object-rejected" => {
                 self.name_spoilt(object, finding.span).or_else(|| self.port_added(object, finding.span))
+            }
+            "service-target-port-unresolved" => {
+                let other = other()?;
+                let Body::Workload(workload) = &other.body else { return None };
+                let mut all = workload.template.as_ref()?.spec.containers.iter();
+                all.find_map(|it| self.lost_with_list(other, it.name.value_place()?, it.name(), &["ports"]))
             }
             "missing-readiness-probe" => lost(&["readinessProbe"]),
             "missing-prestop-delay" | "direct-pod-lb-drain-too-short" => lost(&["lifecycle", "preStop"]),
@@ -39,7 +48,10 @@ impl Carrier<'_> {
     }
 
     /// Labels for all have reached a selector and a workload, and not its pods.
-    fn labels_miss_pods(&self, selector: &Selector, object: &Object) -> Option<String> {
+    fn labels_miss_pods(&self, selector: &Selector, object: &Object, help: &str) -> Option<String> {
+        // A budget may be better off without these pods, or need more than them.
+        let mends_selector = ["remove `", "select ", "write `"].iter().any(|verb| help.starts_with(verb));
+        let more = help.find("; ").and_then(|at| help.get(at..)).unwrap_or("");
         let Body::Workload(workload) = &object.body else { return None };
         let pods = &workload.template.as_ref()?.labels;
         let is_lacked = |it: &&Label| pods.value(&it.key) != it.value.known().map(String::as_str);
@@ -53,10 +65,10 @@ impl Carrier<'_> {
         let (keys, kind) = (list(&keys), &object.kind.value);
         let is_unknown =
             matches!(workload.kind, WorkloadKind::Rollout | WorkloadKind::DeploymentConfig | WorkloadKind::CloneSet);
-        (is_unknown && has_cause).then(|| {
+        (is_unknown && has_cause && mends_selector).then(|| {
             format!(
                 "Kustomize labels no pods of a {kind}: where a kustomization sets {keys}, write the same into the pod \
-                 template{both} by a patch"
+                 template{both} by a patch{more}"
             )
         })
     }
@@ -70,9 +82,12 @@ impl Carrier<'_> {
             second.labels.value(key).is_some_and(|it| it != value)
                 && one.labels.value(key).is_some_and(|it| other.labels.value(key) == Some(it))
         })?;
+        let has_minimum = |it: &&Object| matches!(&it.body, Body::Budget(it) if !it.min_available.is_absent());
+        let more =
+            if budgets.iter().any(has_minimum) { "; `minAvailable` has to be below the number of these" } else { "" };
         Some(format!(
             "a kustomization overwrites `{key}`, by which they differ: give the pods of each another label of their own, \
-             and then its selector"
+             and then its selector{more}"
         ))
     }
 
@@ -154,7 +169,7 @@ impl Carrier<'_> {
         let lost: Vec<String> = lost.map(|it| format!("`{}`", it.key)).collect();
         field(new, path.first()?).is_none().then(|| {
             format!(
-                "this patch replaces the list of containers in `{}`, so that this one loses {}: write it in full here, \
+                "a patch replaces the list of containers in `{}`, so that `{container}` loses {}: write it in full there, \
                  or change single fields by a JSON patch",
                 base.path,
                 lost.join(", ")
