@@ -91,10 +91,10 @@ pub(super) fn in_folder(folder: &Path) -> Vec<Call> {
 }
 
 /// Whether a text gives a path, and no longer one, to `kubectl apply -k`; or a script to Kustomize without the option for
-/// files outside of the folder. A document that knows the option, or a comment, may tell what does not work.
+/// files outside of the folder. A comment, or a document that has the option for this path, may tell what does not work.
 fn is_built_plainly(text: &str, path: &str, is_script: bool) -> bool {
     let knows_option = text.contains("restrictor");
-    if knows_option && !is_script {
+    if knows_option && !is_script && text.lines().any(|line| line.contains("restrictor") && line.contains(path)) {
         return false;
     }
     let has_no_option = |rest: &&str| {
