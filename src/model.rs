@@ -92,6 +92,16 @@ pub struct Object {
 }
 
 impl Object {
+    /// By which a budget, a Service or a workload finds its pods.
+    pub(crate) fn selector(&self) -> Option<&Selector> {
+        match &self.body {
+            Body::Budget(budget) => budget.selector.as_ref(),
+            Body::Service(service) => service.selector.as_ref(),
+            Body::Workload(workload) => workload.selector.as_ref(),
+            _ => None,
+        }
+    }
+
     /// Whether rules look at it.
     pub fn is_analysed(&self) -> bool {
         let is_aside = matches!(

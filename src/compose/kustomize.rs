@@ -46,6 +46,7 @@ pub use self::accumulate::Kustomize;
 pub(crate) use self::files::join;
 pub use self::files::{Files, Found, Links};
 pub(crate) use self::format::AS_PATH;
+pub(crate) use self::lists::OTHER_WORKLOADS;
 pub use self::load::{EMPTY, Named, NamedAs};
 pub use self::object::Object;
 pub use self::orders::Order;

@@ -48,13 +48,13 @@ impl Cluster<'_> {
                 .is_some_and(|(it, labels)| !it.is_empty() && matches(it, labels) == Match::Yes)
         };
         match (absent, &other.body) {
-            (Absent::Budget, _) => selects(selector_of(other), own),
+            (Absent::Budget, _) => selects(other.selector(), own),
             (Absent::Pods, Body::Workload(parked)) if parked.replicas.known() == Some(&0) => false,
             (Absent::Pods, _) => {
-                selects(selector_of(own), other) && !self.budget_of(id).is_some_and(|it| it.blocks_always())
+                selects(own.selector(), other) && !self.budget_of(id).is_some_and(|it| it.blocks_always())
             }
             (Absent::Version, _) => {
-                !selects(selector_of(own), other) && selects(selector_of(own).map(lasting).as_ref(), other)
+                !selects(own.selector(), other) && selects(own.selector().map(lasting).as_ref(), other)
             }
             (Absent::Autoscaler, Body::Autoscaler(body)) => {
                 let target = body.target.as_ref().and_then(|target| target.name.known());
@@ -76,15 +76,6 @@ impl Cluster<'_> {
                 })
             }
         }
-    }
-}
-
-fn selector_of(object: &Object) -> Option<&Selector> {
-    match &object.body {
-        Body::Budget(budget) => budget.selector.as_ref(),
-        Body::Service(service) => service.selector.as_ref(),
-        Body::Workload(workload) => workload.selector.as_ref(),
-        _ => None,
     }
 }
 

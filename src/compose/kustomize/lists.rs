@@ -76,7 +76,7 @@ impl<'t> Type<'t> {
 }
 
 /// Kinds with replicas and a pod template that Kustomize does not know.
-pub(super) const OTHER_WORKLOADS: &[&str] = &["CloneSet", "DeploymentConfig", "Rollout"];
+pub(crate) const OTHER_WORKLOADS: &[&str] = &["CloneSet", "DeploymentConfig", "Rollout"];
 
 /// The type of an object. A document of a project's own stands for that of Kubernetes.
 pub(super) fn type_of<'t>(api_version: &str, kind: &str, own: Option<&'t Node<'t>>) -> Type<'t> {

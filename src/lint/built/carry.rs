@@ -16,7 +16,7 @@ use crate::finding::{Finding, Label, Severity};
 use crate::lint::project::Found;
 use crate::lint::worlds::world::World;
 use crate::lint::{File, Project, locate};
-use crate::model::{Body, Problem, ProblemKind};
+use crate::model::{Body, Object, Problem, ProblemKind};
 use crate::repair::{self, Applicability, Change, Repair, Target};
 use crate::report::{Built, Root, Wish};
 use crate::source::{SourceId, Span};
@@ -175,6 +175,11 @@ impl<'w> Carrier<'w> {
         })
     }
 
+    /// An object of the text, as its file has it.
+    pub(super) fn unbuilt(&self, object: Span) -> Option<&Object> {
+        self.project.object_at(self.world.origin(object))
+    }
+
     /// The files that decided something of an object.
     pub(super) fn files(&self, object: Span) -> impl Iterator<Item = SourceId> {
         self.pieces_of(object).iter().map(|piece| piece.place.source)
@@ -249,14 +254,14 @@ impl<'w> Carrier<'w> {
                 recipes.filter(|it| it.contains("target")).flat_map(|it| patches_in(it, &|_| Some(String::new())));
             patches.filter_map(Patch::adds_to_all_called).collect()
         });
-        self.project.object_at(self.world.origin(object)).is_some_and(|it| names.contains(it.name()))
+        self.unbuilt(object).is_some_and(|it| names.contains(it.name()))
     }
 
     /// A new object that is called after the one at a place, by the name and the namespace that this has in its file: the build
     /// changes those of both.
     fn as_written(&self, new: &repair::Value, beside: Span) -> repair::Value {
         let mut new = new.clone();
-        let both = locate::object_at(&self.world.file, beside).zip(self.project.object_at(self.world.origin(beside)));
+        let both = locate::object_at(&self.world.file, beside).zip(self.unbuilt(beside));
         let Some(((built, written), metadata)) = both.zip(new.get_mut("metadata")) else { return new };
         if let Some(repair::Value::Str(name)) = metadata.get_mut("name") {
             *name = name.replacen(built.name(), written.name(), 1);

@@ -3,6 +3,7 @@
 
 use super::carry::{Carrier, mapping_at};
 use crate::cluster::is_kustomization;
+use crate::compose::kustomize::OTHER_WORKLOADS;
 use crate::compose::places::Piece;
 use crate::document::Document;
 use crate::finding::Finding;
@@ -25,7 +26,7 @@ impl Carrier<'_> {
         let lost = |field| self.lost_with_list(object, finding.span, container?, field);
         match rule {
             "service-selects-nothing" | "pdb-selects-nothing" => {
-                self.labels_miss_pods(selector_of(object)?, other()?, help)
+                self.labels_miss_pods(object.selector()?, other()?, help)
             }
             "pdb-overlap" => {
                 self.selectors_made_one([object, other()?]).or_else(|| self.budget_of_base([object, other()?], help))
@@ -63,8 +64,7 @@ impl Carrier<'_> {
         let both = if lacked.iter().any(is_selected) { " and the `selector`" } else { "" };
         let keys: Vec<String> = lacked.iter().map(|it| format!("`{}`", it.key)).collect();
         let (keys, kind) = (list(&keys), &object.kind.value);
-        let is_unknown =
-            matches!(workload.kind, WorkloadKind::Rollout | WorkloadKind::DeploymentConfig | WorkloadKind::CloneSet);
+        let is_unknown = OTHER_WORKLOADS.contains(&kind.as_str());
         (is_unknown && has_cause && mends_selector).then(|| {
             format!(
                 "Kustomize labels no pods of a {kind}: where a kustomization sets {keys}, write the same into the pod \
@@ -76,7 +76,7 @@ impl Carrier<'_> {
     /// Two budgets select by different values in their files, and by one in the end.
     fn selectors_made_one(&self, budgets: [&Object; 2]) -> Option<String> {
         let ([one, other], [first, second]) =
-            (budgets.map(selector_of), budgets.map(|it| selector_of(self.unbuilt(it)?)));
+            (budgets.map(Object::selector), budgets.map(|it| self.unbuilt(it.span)?.selector()));
         let (one, other, first, second) = (one?, other?, first?, second?);
         let (key, _) = first.wanted().find(|&(key, value)| {
             second.labels.value(key).is_some_and(|it| it != value)
@@ -111,7 +111,7 @@ impl Carrier<'_> {
     fn target_renamed(&self, autoscaler: &Object, workload: &Object, help: &str) -> Option<String> {
         let Body::Autoscaler(body) = &autoscaler.body else { return None };
         let (name, step) = (workload.name(), format!("write `name: {}`", workload.name()));
-        let is_it = body.target.as_ref()?.name.known()? == self.unbuilt(workload)?.name()
+        let is_it = body.target.as_ref()?.name.known()? == self.unbuilt(workload.span)?.name()
             && self.is_of_base(autoscaler)?
             && help.contains(&step);
         let by_patch = format!("where a kustomization renames the workload, as to `{name}`, patch this name, too");
@@ -121,7 +121,7 @@ impl Carrier<'_> {
     /// A name is valid without its prefix or suffix.
     fn name_spoilt(&self, object: &Object, place: Span) -> Option<String> {
         let is_valid = |name: &str| name.bytes().all(|it| matches!(it, b'a'..=b'z' | b'0'..=b'9' | b'-'));
-        let written = self.unbuilt(object)?;
+        let written = self.unbuilt(object.span)?;
         let is_it = object.metadata.name.value_place() == Some(place)
             && written.span.contains(self.world.origin(place))
             && is_valid(written.name())
@@ -181,18 +181,5 @@ impl Carrier<'_> {
     fn is_of_base(&self, object: &Object) -> Option<bool> {
         let file = self.project.file(self.world.origin(object.span).source)?;
         Some(self.world.folder.as_deref()? != self.project.worlds?.user_of(file.source.location()))
-    }
-
-    /// An object as its file has it.
-    fn unbuilt(&self, object: &Object) -> Option<&Object> {
-        self.project.object_at(self.world.origin(object.span))
-    }
-}
-
-fn selector_of(object: &Object) -> Option<&Selector> {
-    match &object.body {
-        Body::Service(service) => service.selector.as_ref(),
-        Body::Budget(budget) => budget.selector.as_ref(),
-        _ => None,
     }
 }
