@@ -94,7 +94,13 @@ pub(super) fn in_folder(folder: &Path) -> Vec<Call> {
 /// files outside of the folder. A comment, or a document that has the option for this path, may tell what does not work.
 fn is_built_plainly(text: &str, path: &str, is_script: bool) -> bool {
     let knows_option = text.contains("restrictor");
-    if knows_option && !is_script && text.lines().any(|line| line.contains("restrictor") && line.contains(path)) {
+    let is_of_name = |letter: char| letter.is_alphanumeric() || "-_$".contains(letter);
+    let ends = |rest: &str| !rest.trim_start_matches(['/', '.']).starts_with(is_of_name);
+    let has_path = |line: &str| {
+        let parts: Vec<&str> = line.split(path).collect();
+        parts.windows(2).any(|pair| matches!(pair, [before, rest] if !before.ends_with(is_of_name) && ends(rest)))
+    };
+    if knows_option && !is_script && text.lines().any(|line| line.contains("restrictor") && has_path(line)) {
         return false;
     }
     let has_no_option = |rest: &&str| {
@@ -105,9 +111,7 @@ fn is_built_plainly(text: &str, path: &str, is_script: bool) -> bool {
     let rests = lines.flat_map(|line| {
         line.split("apply -k ").skip(1).chain(line.split("kustomize build ").skip(1).filter(has_no_option))
     });
-    rests.filter_map(|rest| rest.strip_prefix(path)).any(|rest| {
-        !rest.trim_start_matches(['/', '.']).starts_with(|next: char| next.is_alphanumeric() || "-_$".contains(next))
-    })
+    rests.filter_map(|rest| rest.strip_prefix(path)).any(ends)
 }
 
 /// These files, and what is in them.
@@ -370,6 +374,10 @@ mod tests {
             "kustomize build --load-restrictor=none prod\nRun `kubectl apply -k prod-eu`, or kubectl apply -k dev.";
         assert!(is_built_plainly(text, "prod-eu", false) && is_built_plainly(text, "dev", false));
         assert!(!is_built_plainly(text, "prod", true));
+        for (other, is_plain) in [("prod-eu", true), ("preprod", true), ("./prod/", false)] {
+            let text = format!("kustomize build --load-restrictor=none {other}\nkubectl apply -k prod");
+            assert_eq!(is_built_plainly(&text, "prod", false), is_plain, "{other}");
+        }
         assert_eq!(
             [true, false].map(|is_script| is_built_plainly("kustomize build eu\n", "eu", is_script)),
             [true, false]
