@@ -70,7 +70,7 @@ pub(super) struct Relations {
     pub(super) unread: Vec<u32>,
     taken_over: Ids,
     /// The workloads that Flagger makes a copy of, where that was not read.
-    flagged: Ids,
+    pub(super) flagged: Ids,
     incomplete: Ids,
     uncertain: Ids,
 }

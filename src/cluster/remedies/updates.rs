@@ -15,6 +15,10 @@ const GAP_ON_NODES: &str = ": each node is without its pod for a moment";
 /// What is left to say where the old pod has to go first.
 const NO_PLACE: &str = "leave it, as long as its anti-affinity and its choice of nodes leave no place for a second pod";
 
+/// Why a strategy alone does not keep two pods apart.
+const WITHOUT_FLAGGER: &str = "Flagger starts each version beside its copy, whatever the strategy; only without its \
+                               `Canary`, whose deletion stops that copy, ";
+
 /// Who cannot change the type of a strategy by itself.
 const ON_SERVER: &str = "with `ServerSideApply=true`, Argo CD";
 
@@ -116,7 +120,8 @@ impl Cluster<'_> {
         let rolling = workload.strategy.rolling.as_ref().filter(|_| is_deployment);
         let remove = if rolling.is_some() { " and remove `rollingUpdate`" } else { "" };
         let hooks = if workload.strategy.has_hooks { " and move its hooks to `recreateParams`" } else { "" };
-        let advice = format!("{before}write `type: Recreate`{remove}{hooks}{after}");
+        let first = if self.relations.flagged.contains(workload.id) { WITHOUT_FLAGGER } else { "" };
+        let advice = format!("{before}{first}write `type: Recreate`{remove}{hooks}{after}");
         // A server-side apply takes away what it wrote itself, and leaves the defaults, which nobody owns: `Recreate` forbids
         // them.
         let is_all_written =
