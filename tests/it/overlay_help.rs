@@ -177,3 +177,10 @@ fn of_two_namespaces_the_one_stays_that_is_named() {
         assert!(help.starts_with("put Namespace `data`, and what is in it,"), "{help}");
     }
 }
+
+#[test]
+fn a_budget_gets_more_pods_by_the_count_that_decides() {
+    let base = TILL.to_owned() + &BUDGET.replace("maxUnavailable", "minAvailable");
+    let count = |pods: u8| format!("replicas: [{{name: till, count: {pods}}}]\n");
+    assert_leads("pdb-blocks-eviction", &base, &count(1), "set `count: 2`", &count(2));
+}

@@ -96,7 +96,7 @@ impl<'w> Carrier<'w> {
                 Some(if is_chart {
                     self.in_template(help, rule.id, place, &finding.related, offer.as_ref())
                 } else {
-                    self.with_base(help, finding.repair.as_ref(), inside, place)
+                    self.with_base(help, finding, inside)
                 })
             }),
             ..(**finding).clone()

@@ -27,13 +27,12 @@ impl Carrier<'_> {
     }
 
     /// What to do, where that takes away what a patch writes over another value: this one comes back then.
-    pub(super) fn with_base(
-        &self,
-        help: String,
-        repair: Option<&Repair>,
-        object: Option<&Object>,
-        place: Span,
-    ) -> String {
+    pub(super) fn with_base(&self, help: String, finding: &Finding, object: Option<&Object>) -> String {
+        let (place, repair) = (finding.span, finding.repair.as_ref());
+        // The `count` of a kustomization wins over any `replicas`.
+        let mut places = finding.related.iter().map(|it| it.span).chain([place]);
+        let is_counted = places.any(|it| self.key_before(self.world.origin(it)) == Some("count"));
+        let help = if is_counted { help.replacen("set `replicas: ", "set `count: ", 1) } else { help };
         let origin = self.world.origin(place);
         let Some(object) = object.filter(|it| self.world.origin(it.span).source != origin.source) else { return help };
         let named = super::removed_by(&help);
@@ -45,7 +44,7 @@ impl Carrier<'_> {
             return format!("{help}{}", self.removal(field, object, origin));
         }
         let help = match self.key_before(origin) {
-            Some("count") => help.replacen("set `replicas: ", "set `count: ", 1),
+            Some("count") => help,
             _ => help.replacen(" and remove `rollingUpdate`", " and `rollingUpdate: null`", 1),
         };
         if marked() == Some("volumeClaimTemplates") {
