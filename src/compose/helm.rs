@@ -13,6 +13,7 @@ mod alike;
 mod amended;
 mod appsets;
 mod compare;
+mod computed;
 mod expression;
 mod guards;
 mod helmfile;
@@ -47,12 +48,14 @@ pub(crate) use guards::refuses_several;
 pub use helmfile::is_helmfile;
 pub use inline::{Inline, Set};
 pub use keys::first;
-pub use marks::{Marked, mark};
+pub(crate) use marks::prints_definition;
+pub use marks::{Marked, mark, mark_with_ingredients};
 pub use place::{Chart, Dependency, Instance, TemplateFile, VALUES, ValuesFile, place};
 pub use recipe::{is_deprecated, is_published, is_recipe, oldest_kubernetes};
 pub use releases::{Kept, Package, Release, Start, ValuesFrom, Way, kept, only, orders_charts, releases};
 pub use remedies::{Remedy, Wish, apart, remedies};
 pub use required::with_placeholders;
+pub use template::unclosed;
 pub use values::together;
 
 /// The name that Helm gives a release where nobody names one.

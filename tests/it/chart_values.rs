@@ -39,3 +39,12 @@ fn a_template_is_not_to_be_changed_for_one_file_of_values() {
         advises(&chart, rule, words);
     }
 }
+
+#[test]
+fn a_line_that_a_key_switches_on_goes_by_that_key() {
+    let Some((chart, write)) = begin_chart("") else { return };
+    write("values.yaml", "hold: true\n");
+    let paused = "{{- if .Values.hold }}\n  paused: true\n  {{- end }}\n  replicas: 3";
+    write("templates/web.yaml", &WEB.replace("replicas: 3", paused));
+    advises(&chart, "rollout-paused", "`hold` switches the line on");
+}

@@ -644,7 +644,7 @@ fn the_full_report_says_where_helm_refuses_a_chart() {
 }
 
 /// Makes a packed dependency of the chart in `source`.
-fn pack_source(project: &TempDir, write: &impl Fn(&str, &str)) {
+pub(crate) fn pack_source(project: &TempDir, write: &impl Fn(&str, &str)) {
     let packed = Command::new("helm").args(["package", "source", "-d", "charts"]).current_dir(project.path()).output();
     assert!(packed.unwrap().status.success());
     std::fs::remove_dir_all(project.path().join("source")).unwrap();

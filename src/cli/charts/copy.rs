@@ -8,7 +8,7 @@ use super::layout::Layout;
 use super::texts::Texts;
 use crate::cli::helm::Scratch;
 use crate::cli::origins::CHART;
-use crate::compose::helm::{VALUES, mark};
+use crate::compose::helm::{Marked, VALUES};
 
 /// What a copy has in the place of some files.
 #[derive(Clone, Copy)]
@@ -59,7 +59,7 @@ impl Copy {
     }
 
     /// The chart with templates that say where what they print comes from. `texts` are those of its templates.
-    pub(super) fn marked(layout: &Layout, instead: Instead<'_>, texts: &[String]) -> io::Result<Self> {
+    pub(super) fn marked(layout: &Layout, instead: Instead<'_>, texts: &[String], mark: Mark) -> io::Result<Self> {
         let names: Vec<String> = (0..texts.len()).map(|number| format!("_lameduck_{number}.tpl")).collect();
         let marked = mark(&texts.iter().map(String::as_str).collect::<Vec<_>>(), &names);
         let write = |from: &Path, to: &Path| {
@@ -89,6 +89,9 @@ impl Copy {
         &self.chart
     }
 }
+
+/// Marks templates, as [`crate::compose::helm::mark`] does.
+pub(super) type Mark = fn(&[&str], &[String]) -> Vec<Option<Marked>>;
 
 /// Writes a template of the copy; `false`: it is linked.
 type Write<'w> = &'w dyn Fn(&Path, &Path) -> io::Result<bool>;

@@ -11,7 +11,7 @@ use std::path::{Path, PathBuf};
 use foldhash::HashMap;
 
 use super::cache::{Cache, Ingredients, Key};
-use super::copy::{Copy, Instead};
+use super::copy::{Copy, Instead, Mark};
 use super::given::Given;
 use super::kept;
 use super::layout::Layout;
@@ -129,7 +129,18 @@ impl Run<'_> {
 
     /// What the templates print with marks. `texts` are theirs.
     fn marked(&self, layout: &Layout, texts: &[String]) -> Result<Vec<Instance>, Refusal> {
-        self.template(layout, |layout, instead| Copy::marked(layout, instead, texts)).map(|text| Instance::read(&text))
+        let by = |mark: Mark| {
+            let printed = self.template(layout, |layout, instead| Copy::marked(layout, instead, texts, mark));
+            printed.map(|text| Instance::read(&text))
+        };
+        let marked = by(helm::mark)?;
+        if !marked.iter().any(Instance::has_computed_object) {
+            return Ok(marked);
+        }
+        match by(helm::mark_with_ingredients) {
+            Err(Refusal::Said(_) | Refusal::Long) => Ok(marked),
+            finer => finer,
+        }
     }
 
     /// What may be written in the chart's files to fulfil wishes about a rendering.

@@ -55,6 +55,21 @@ pub(super) fn parts(expression: &str) -> Vec<Part<'_>> {
     parts
 }
 
+/// The same, each behind the commands in its brackets: in the order in which they run.
+pub(super) fn commands(expression: &str) -> Vec<Part<'_>> {
+    commands_within(expression, DEEPEST)
+}
+
+fn commands_within(expression: &str, levels: usize) -> Vec<Part<'_>> {
+    let mut all = Vec::new();
+    for part in parts(expression) {
+        let groups = part.words.iter().filter_map(|word| word.strip_prefix('(')?.strip_suffix(')'));
+        all.extend(groups.filter(|_| levels > 0).flat_map(|inside| commands_within(inside, levels - 1)));
+        all.push(part);
+    }
+    all
+}
+
 /// The keys of the values that a text names: `.Values.image.tag`.
 pub fn values_in(text: &str) -> impl Iterator<Item = &str> {
     text.match_indices(".Values.").filter_map(|(at, _)| text.get(at..)?.split([' ', ')', '}', '|']).next())

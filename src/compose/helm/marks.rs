@@ -2,11 +2,12 @@
 //!
 //! A mark stands between two brackets that no manifest has: `⟦t3:120⟧` before text that stands at byte 120 of template 3,
 //! `⟦a3:7⟧` and `⟦/⟧` around what piece 7 of template 3 prints, `⟦s3:5⟧` before a loop and `⟦r3:5⟧` at each of its rounds.
+//! Between `⟦(⟧` and `⟦)⟧` stands what the next action computes with, and is no part of the output.
 
 use std::collections::BTreeSet;
 
-use super::expression::{Part, parts};
-use super::template::{Kind, Piece, first_string, pieces};
+use super::expression::{Part, commands, parts};
+use super::template::{Kind, Piece, assignment, first_string, pieces};
 
 pub(super) const OPEN: char = '\u{27e6}';
 pub(super) const CLOSE: char = '\u{27e7}';
@@ -28,6 +29,16 @@ pub struct Marked {
 ///
 /// A template that cannot be read is `None`: Helm refuses it, too.
 pub fn mark(templates: &[&str], names: &[String]) -> Vec<Option<Marked>> {
+    mark_all(templates, names, false)
+}
+
+/// The same, and definitions that objects are computed from are shown with marks, too. For that they run twice, which takes
+/// time, and not every chart bears it.
+pub fn mark_with_ingredients(templates: &[&str], names: &[String]) -> Vec<Option<Marked>> {
+    mark_all(templates, names, true)
+}
+
+fn mark_all(templates: &[&str], names: &[String], has_ingredients: bool) -> Vec<Option<Marked>> {
     let read: Vec<Option<Vec<Piece>>> = templates.iter().map(|text| pieces(text)).collect();
     let mut defined = BTreeSet::new();
     for (text, pieces) in templates.iter().zip(&read) {
@@ -38,7 +49,8 @@ pub fn mark(templates: &[&str], names: &[String]) -> Vec<Option<Marked>> {
     let all = templates.iter().zip(&read).zip(names).enumerate();
     all.map(|(number, ((text, pieces), name))| {
         let pieces = pieces.as_ref()?;
-        Some(Marked { plain: plain(text, pieces, name, are_parsed), marked: marked(number, text, pieces, &defined)? })
+        let marked = marked(number, text, pieces, &defined, has_ingredients)?;
+        Some(Marked { plain: plain(text, pieces, name, are_parsed), marked })
     })
     .collect()
 }
@@ -78,13 +90,22 @@ fn plain(text: &str, pieces: &[Piece], name: &str, are_parsed: bool) -> String {
     out + &format!("{{{{ if .Template.lameduck }}}}{own}{{{{ else }}}}{begin}{line}{{{{ end }}}}")
 }
 
-fn marked(number: usize, text: &str, pieces: &[Piece], defined: &BTreeSet<&str>) -> Option<String> {
+fn marked(
+    number: usize,
+    text: &str,
+    pieces: &[Piece],
+    defined: &BTreeSet<&str>,
+    has_ingredients: bool,
+) -> Option<String> {
     let mut out = String::with_capacity(text.len() * 2);
     for (index, piece) in pieces.iter().enumerate() {
         let words = text.get(piece.text.clone())?;
         // `{` and `{{` would read as `{{` and `{`.
         if piece.kind != Kind::Text && out.ends_with('{') {
             out += &format!("{OPEN}n{CLOSE}");
+        }
+        if has_ingredients {
+            out.extend(computed_with(piece.kind, words).iter().filter_map(|it| ingredient(it, defined)));
         }
         match piece.kind {
             Kind::Text => mark_lines(&mut out, number, piece.text.start, words),
@@ -100,6 +121,35 @@ fn marked(number: usize, text: &str, pieces: &[Piece], defined: &BTreeSet<&str>)
         }
     }
     Some(out)
+}
+
+/// The commands of an action whose results are not printed as they are.
+fn computed_with(kind: Kind, words: &str) -> Vec<Part<'_>> {
+    let words = match kind {
+        Kind::Assign | Kind::Print => words,
+        Kind::With => words.trim_start_matches("with").trim_start(),
+        _ => return Vec::new(),
+    };
+    let printed = printed_definition(words).filter(|_| kind == Kind::Print).map(|name| format!("\"{name}\""));
+    let mut all = commands(assignment(words).map_or(words, |(_, _, value)| value));
+    all.retain(|it| it.words.get(1).copied() != printed.as_deref());
+    all
+}
+
+/// What prints the marked text of a definition that a command includes, if that may be a part of an object.
+fn ingredient(command: &Part<'_>, defined: &BTreeSet<&str>) -> Option<String> {
+    let ["include", name, dot] = command.words.as_slice() else { return None };
+    if name.starts_with('"') && !defined.contains(first_string(name)?) {
+        return None;
+    }
+    // A file that is included by its path has no twin.
+    let opening = [
+        &format!("if not (contains `/templates/` {name})"),
+        &format!("with include (print `{TWIN}` {name}) {dot}"),
+        r"if regexMatch `:\s` .",
+    ];
+    let opening = opening.map(|action| format!("{{{{ {action} }}}}"));
+    Some(format!("{}{OPEN}({CLOSE}\n{{{{ . }}}}{OPEN}){CLOSE}{}", opening.concat(), "{{ end }}".repeat(opening.len())))
 }
 
 /// Marks the first letter of each line, so that blanks in front of it can be trimmed and indented as without the mark.
@@ -124,6 +174,11 @@ fn twin_of(expression: &str, defined: &BTreeSet<&str>) -> String {
         Some(name) => expression.replacen(&format!("\"{name}\""), &format!("\"{TWIN}{name}\""), 1),
         None => expression.to_owned(),
     }
+}
+
+/// Whether a text is one action, which prints a definition as it is.
+pub(crate) fn prints_definition(text: &str) -> bool {
+    matches!(pieces(text).as_deref(), Some([only]) if text.get(only.text.clone()).and_then(printed_definition).is_some())
 }
 
 /// The definition whose text an expression prints as it is, but for blanks.

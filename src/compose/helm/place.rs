@@ -90,6 +90,11 @@ impl Instance {
         });
         texts.collect()
     }
+
+    /// Whether it has an object whose lines only [`mark_with_ingredients`](super::mark_with_ingredients) may tell.
+    pub fn has_computed_object(&self) -> bool {
+        Trace::read(&self.text).has_computed_object()
+    }
 }
 
 /// The template that a document of a rendering says it is from.
@@ -154,7 +159,8 @@ pub fn place(name: &str, plain: &str, marked: &[Instance], chart: &Chart<'_>, wa
         };
         let mut lost: Vec<Span> = parsed.trees.iter().flat_map(yaml::Tree::duplicates).map(|it| it.first).collect();
         lost.sort_unstable();
-        let writer = Writer { wanted: wanted.iter().filter_map(moved).collect(), lost, ..writer };
+        let includer = parsed.trees.first().and_then(|tree| writer.includer_of(tree.root()));
+        let writer = Writer { wanted: wanted.iter().filter_map(moved).collect(), lost, includer, ..writer };
         for tree in &parsed.trees {
             writer.node(tree.root(), &mut Vec::new(), &mut rendering);
         }
@@ -162,7 +168,8 @@ pub fn place(name: &str, plain: &str, marked: &[Instance], chart: &Chart<'_>, wa
         rendering.text = text;
         // All that was decided in a template that nobody can edit here.
         let template = writer.trace.template().and_then(|template| chart.templates.get(template));
-        if let Some(place) = chart.whole(path).filter(|_| template.is_some_and(|template| template.source.is_none())) {
+        let whole = || chart.whole(path).filter(|_| template.is_some_and(|template| template.source.is_none()));
+        if let Some(place) = includer.or_else(whole) {
             rendering.places.push(to_u32(start)..to_u32(rendering.text.len()), place, false);
         }
     }
@@ -271,7 +278,17 @@ impl<'t> Placer<'t> {
         let aligned = Aligned::new(document, trace, used.entry(*path).or_insert(0))?;
         let below = chart_of(path);
         let values = self.values.get(&below);
-        Some(Writer { placer: self, trace, aligned, start, below, values, wanted: Vec::new(), lost: Vec::new() })
+        Some(Writer {
+            placer: self,
+            trace,
+            aligned,
+            start,
+            below,
+            values,
+            wanted: Vec::new(),
+            lost: Vec::new(),
+            includer: None,
+        })
     }
 }
 

@@ -51,6 +51,20 @@ pub(super) fn inside(pieces: &[Piece], start: usize) -> impl Iterator<Item = (us
     })
 }
 
+/// Where the innermost block begins for which no `end` is left, at the next definition or at the end of a template.
+pub fn unclosed(source: &str) -> Option<Range<usize>> {
+    let mut open = Vec::new();
+    for piece in pieces(source)? {
+        match piece.kind {
+            Kind::Define if !open.is_empty() => break,
+            Kind::End => drop(open.pop()),
+            kind if kind.opens() => open.push(piece.place),
+            _ => {}
+        }
+    }
+    open.pop()
+}
+
 /// Go trims these around a dash.
 const BLANKS: [char; 4] = [' ', '\t', '\r', '\n'];
 

@@ -4,7 +4,9 @@ use std::collections::BTreeMap;
 use std::ops::Range;
 use std::rc::Rc;
 
+use super::computed::{self, Ingredients};
 use super::marks::{CLOSE, OPEN};
+use crate::model;
 
 /// A template's text with the origin of each piece.
 #[derive(Debug, Default)]
@@ -12,6 +14,8 @@ pub(super) struct Trace {
     pub(super) text: String,
     /// Sorted, without gaps.
     segments: Vec<Segment>,
+    /// The actions of the template itself, each with where its text begins.
+    outermost: Vec<(usize, Action)>,
 }
 
 /// A stretch of text of one origin.
@@ -38,10 +42,19 @@ pub(super) struct Action {
 /// What Go prints for a key that is not there.
 const NO_VALUE: &str = "<no value>";
 
+/// How many ingredients may be in one another.
+const DEEPEST: usize = 32;
+
 impl Trace {
     /// Reads what a marked template printed.
     pub(super) fn read(marked: &str) -> Self {
-        let mut trace = Self { text: String::with_capacity(marked.len() / 2), segments: Vec::new() };
+        Self::read_part(marked, 0).0
+    }
+
+    /// The same up to the end of an ingredient, and what follows that.
+    fn read_part(marked: &str, depth: usize) -> (Self, &str) {
+        let mut trace = Self::default();
+        let mut ingredients = Ingredients::default();
         let mut actions: Rc<Vec<Action>> = Rc::default();
         let mut rounds: Rc<BTreeMap<(usize, usize), usize>> = Rc::default();
         let mut written: Option<(usize, usize)> = None;
@@ -53,6 +66,9 @@ impl Trace {
                 // Helm takes this out of its output, but cannot see it in base64. Source: helm `pkg/engine/engine.go`.
                 None if text.contains(NO_VALUE) => trace.push(&text.replace(NO_VALUE, ""), &actions, None),
                 _ => trace.push(text, &actions, written),
+            }
+            if written.is_none() && text.contains(": ") {
+                trace.refine_last(&mut ingredients);
             }
             if let Some((_, offset)) = &mut written {
                 *offset += text.len();
@@ -66,10 +82,13 @@ impl Trace {
             match (kind, place) {
                 ('t', Some(place)) => written = Some(place),
                 ('a', Some((template, piece))) => {
-                    Rc::make_mut(&mut actions).push(Action { template, piece, rounds: Rc::clone(&rounds) });
+                    let action = Action { template, piece, rounds: Rc::clone(&rounds) };
+                    trace.outermost.extend(actions.is_empty().then(|| (trace.text.len(), action.clone())));
+                    Rc::make_mut(&mut actions).push(action);
                     written = None;
                 }
                 ('/', _) => {
+                    ingredients.keep_outside(actions.len());
                     Rc::make_mut(&mut actions).pop();
                     // What follows in the template has a mark of its own, but for blanks.
                     written = None;
@@ -78,10 +97,36 @@ impl Trace {
                     Rc::make_mut(&mut rounds).remove(&place);
                 }
                 ('r', Some(place)) => *Rc::make_mut(&mut rounds).entry(place).or_default() += 1,
+                ('(', _) if depth < DEEPEST => {
+                    let (ingredient, after) = Self::read_part(rest, depth + 1);
+                    ingredients.push(actions.len(), ingredient);
+                    rest = after;
+                }
+                (')', _) if depth > 0 => return (trace, rest),
                 _ => {}
             }
         }
-        trace
+        (trace, "")
+    }
+
+    /// Takes the last stretch apart, if it is made from some ingredients.
+    fn refine_last(&mut self, ingredients: &mut Ingredients) {
+        let Some(segments) = self.segments.last().and_then(|it| ingredients.refine(&self.text, it)) else { return };
+        self.segments.pop();
+        self.segments.extend(segments.into_iter().filter(|it| it.start < self.text.len()));
+    }
+
+    /// Whether one action has printed all of an object that rules read.
+    pub(super) fn has_computed_object(&self) -> bool {
+        let made = self.segments.iter().filter(|it| it.written.is_none());
+        let mut texts = made.filter_map(|it| self.text.get(self.at(it.start)?.1));
+        texts.any(|text| computed::kinds(text).any(|kind| model::is_wanted(kind, text)))
+    }
+
+    /// The last action of the template itself that begins before a byte, or with it.
+    pub(super) fn outermost_at(&self, offset: usize) -> Option<&Action> {
+        let next = self.outermost.partition_point(|(start, _)| *start <= offset);
+        self.outermost.get(next.checked_sub(1)?).map(|(_, action)| action)
     }
 
     /// The template that printed first.

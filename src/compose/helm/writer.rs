@@ -28,6 +28,8 @@ pub(super) struct Writer<'a, 't> {
     pub(super) wanted: Vec<Range<u32>>,
     /// The keys that a later one replaces, in their order: they are in no mapping.
     pub(super) lost: Vec<Span>,
+    /// The place of all that a packed library decides, if the object is from one.
+    pub(super) includer: Option<Span>,
 }
 
 /// Deeper values have the place of what is around them.
@@ -77,7 +79,12 @@ impl Writer<'_, '_> {
             Some((self.asked_for(path, &first.actions)?, false, first.actions.as_slice()))
         };
         let Some((place, verbatim, actions)) = self.place(&range).or_else(by_library) else {
-            return self.push_packed(range, path, scalar, out);
+            let before = out.places.pieces().len();
+            self.push_packed(range.clone(), path, scalar, out);
+            if let Some(includer) = self.includer.filter(|_| out.places.pieces().len() == before) {
+                out.places.push(range, includer, false);
+            }
+            return;
         };
         // A name that a definition makes says nothing there: what counts is where it is asked for.
         let asked = self.selected_by(path, actions, out).or_else(|| scalar.and_then(|_| self.asked_for(path, actions)));
@@ -101,6 +108,13 @@ impl Writer<'_, '_> {
         {
             out.remarks.push(Remark { start, end, place: included, message: "included here".to_owned() });
         }
+    }
+
+    /// Where an object is included that is written in a packed library.
+    pub(super) fn includer_of(&self, object: Node<'_>) -> Option<Span> {
+        let Span { start, end, .. } = object.text_span();
+        let action = self.trace.outermost_at(self.offset(start)?)?;
+        self.action_place(action).filter(|_| self.place(&(start..end)).is_none())
     }
 
     /// The action beside the key of a name, or of a label in a selector, that an included definition prints.

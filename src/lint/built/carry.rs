@@ -79,7 +79,8 @@ impl<'w> Carrier<'w> {
         let repair = finding.repair.as_ref().filter(|_| otherwise.is_none());
         let remarks = self.remarks(place).filter(|remark| !remark.is_key() || remark.place != span);
         // All of a packed chart has one place.
-        let related = finding.related.iter().map(related).filter(|it| it.span != span || !self.is_packed(span));
+        let is_packed = || self.is_packed(span) || self.is_of_packed_library(place);
+        let related = finding.related.iter().map(related).filter(|it| it.span != span || !is_packed());
         let carried = Finding {
             span,
             related: related.chain(remarks.map(label)).chain(offer.clone()).collect(),

@@ -19,6 +19,15 @@ pub(super) fn of_field<'t>(template: &'t str, place: Span, field: &str) -> Optio
     printed(before, after).map(|(_, key)| key).filter(|_| !ends_in_probe(before))
 }
 
+/// The one on which it depends whether the line at a place is printed, and no other line.
+pub(super) fn of_switch(template: &str, place: Span) -> Option<&str> {
+    let (before, after) = template.split_at_checked(place.start as usize)?;
+    let [opens, closes] =
+        [before.rsplit('\n').nth(1)?, after.lines().nth(1)?].map(|line| line.trim_matches([' ', '\r', '{', '}', '-']));
+    let key = opens.strip_prefix("if ")?.trim_start_matches('$').strip_prefix(".Values.")?;
+    (closes == "end" && !key.contains(' ')).then_some(key)
+}
+
 /// Whether a field behind a text is one of a probe, which has a grace period of its own.
 fn ends_in_probe(text: &str) -> bool {
     let mut lines = text.rsplit('\n');

@@ -16,7 +16,7 @@ impl<'w> Carrier<'w> {
     pub(super) fn reach_of(&self, object: &'w Object, place: Span) -> Option<usize> {
         let origin = self.world.origin(place);
         let is_own = !self.world.rendering.is_chart && self.world.origin(object.span).contains(origin);
-        if is_own || self.is_packed(origin) {
+        if is_own || self.is_packed(origin) || self.is_of_packed_library(place) {
             return None;
         }
         self.objects_by(&object.kind, place).filter(|objects| *objects > 1)

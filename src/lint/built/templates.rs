@@ -5,7 +5,7 @@ use std::cmp::Reverse;
 use super::carry::Carrier;
 use super::keys;
 use crate::cluster::{FOR_MINIMUM, GRACE, NO_MINIMUM};
-use crate::compose::helm::values_in;
+use crate::compose::helm::{self, values_in};
 use crate::compose::places::Piece;
 use crate::compose::{Offer, Remark, SELECTOR};
 use crate::finding::{Finding, Label};
@@ -13,6 +13,9 @@ use crate::lint::{Fields, File, locate};
 use crate::source::Span;
 use crate::words::{BY_PATCH, ONE_ACTION, noted};
 use crate::yaml::indentation;
+
+/// Rules about a line that should not be there.
+const REMOVING: &[&str] = &["evict-annotation-pins-node", "publish-not-ready-addresses", "rollout-paused"];
 
 impl Carrier<'_> {
     /// What to do in the template that has printed a place. `offer` is how the chart can add what the rule misses.
@@ -108,7 +111,7 @@ impl Carrier<'_> {
             }
             _ => self.by_key(&help, place).unwrap_or(help),
         };
-        if self.is_packed(origin) {
+        if self.is_packed(origin) || self.is_of_packed_library(place) {
             let located = locate::locate([place].into_iter(), |_| Some(&self.world.file), Fields::Named);
             let field = located.first().map(|(_, path, _)| path).filter(|it| !it.is_empty());
             let of = field.map(|path| format!(" of `{path}`")).unwrap_or_default();
@@ -121,6 +124,10 @@ impl Carrier<'_> {
                 "where this definition is included, not in it: workloads take their labels from it, too",
             );
         }
+        let help = match keys::of_switch(template, origin).filter(|_| REMOVING.contains(&rule)) {
+            Some(key) => noted(&help, &format!("by the chart's values: `{key}` switches the line on")),
+            None => help,
+        };
         let help = match help.contains(" in `strategy`").then(|| keys::of_strategy(template, origin)).flatten() {
             Some(key) => help.replacen(" in `strategy`", &format!(" in `{key}` of the chart's values"), 1),
             None => help,
@@ -284,6 +291,13 @@ impl Carrier<'_> {
     /// Whether a place stands for a chart that is packed, so that only `Chart.yaml` has one for it.
     pub(super) fn is_packed(&self, place: Span) -> bool {
         self.project.file(place.source).is_some_and(|file| file.source.location().ends_with("/Chart.yaml"))
+    }
+
+    /// Whether all that is known of a place is the action that includes its whole object.
+    pub(super) fn is_of_packed_library(&self, place: Span) -> bool {
+        let origin = self.world.origin(place);
+        locate::object_at(&self.world.file, place).is_some_and(|it| self.world.origin(it.span) == origin)
+            && self.written(origin).is_some_and(helm::prints_definition)
     }
 
     /// Whether a chart can make a budget, on whatever condition.

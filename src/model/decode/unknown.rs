@@ -124,7 +124,13 @@ impl Reader {
 
     /// Says once what an object has beside its fields that resembles none: mostly settings of a program or a chart.
     pub(in crate::model) fn strange(&self, at: At<'_>, entries: &[Entry<'_>]) {
-        self.unknown(at, entries, "remove it, or move it to the file that it is meant for".to_owned(), loss(false));
+        // Source: helm `pkg/engine/funcs.go`, `fromYAML`, which never fails.
+        let failure = entries.iter().find(|it| it.key == "Error").and_then(|it| it.value.as_str());
+        let help = match failure.and_then(|it| it.strip_prefix("error converting YAML to JSON: yaml: ")) {
+            Some(why) => format!("mend the text that the chart gives to `fromYaml`, all of which is lost: {why}"),
+            None => "remove it, or move it to the file that it is meant for".to_owned(),
+        };
+        self.unknown(at, entries, help, loss(false));
     }
 
     /// Says of several fields in one that there are none of these names.

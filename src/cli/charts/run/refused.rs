@@ -10,12 +10,13 @@ use crate::model::{Problem, ProblemKind, is_token};
 use crate::source::{Span, to_u32};
 use crate::yaml::{self, SyntaxError};
 
+/// What Go says of a block that is not closed.
+const LACKS_END: &[&str] = &["unexpected EOF", "unexpected <define> in command"];
+
 /// What to do about the usual mistakes in a template.
 fn help_for(words: &str) -> Option<&'static str> {
     match words {
-        "unexpected EOF" | "unexpected <define> in command" => {
-            Some("close each `if`, `range`, `with` and `define` by an `{{ end }}`")
-        }
+        _ if LACKS_END.contains(&words) => Some("close each `if`, `range`, `with` and `define` by an `{{ end }}`"),
         "bad character U+002D '-'" => Some("no name may have a dash: read such a key by `index .Values \"a-key\"`"),
         "undefined variable \"$labels\"" | "undefined variable \"$value\"" => {
             Some("if it is for Prometheus, let Helm print it as a text: `{{ \"{{ $value }}\" }}`")
@@ -100,7 +101,11 @@ impl Run<'_> {
         };
         let help = help.map(str::to_owned);
         let message = format!("Helm refuses this template: {words}");
-        Some(Problem { kind: ProblemKind::Syntax, span, message, help, related: None, repair: None })
+        let related = helm::unclosed(&text).filter(|_| LACKS_END.contains(&words)).map(|block| {
+            let place = Span::new(span.source, to_u32(block.start), to_u32(block.end));
+            (place, "this block, or one in it, has no `end`".to_owned())
+        });
+        Some(Problem { kind: ProblemKind::Syntax, span, message, help, related, repair: None })
     }
 
     /// What Helm says is wrong, at its place if it names one, and whether it will say so again.
