@@ -171,7 +171,7 @@ impl Baseline {
             let alike = renamed.and_then(|name| by_field.get(&(one.rule.id, name.path.clone()))).into_iter().flatten();
             let alike = alike.filter(|(at, entry)| {
                 !met.contains(at)
-                    && renamed.is_some_and(|name| entry.differs_in_name(name) || entry.has_left_definition(name))
+                    && renamed.is_some_and(|name| entry.differs_in_name(name) || entry.has_moved_in_chart(name))
             });
             let meant = entries.filter(|(_, entry)| entry.is_of_built(one, sources, &ground.folder)).chain(alike);
             if let Some((entry, _)) = meant.min_by_key(|(entry, _)| met.contains(entry)) {

@@ -85,9 +85,14 @@ impl Entry {
             && (self.container == other.container || [self, other].iter().all(|it| it.object.contains(&it.container)))
     }
 
-    /// Whether it is in a chart's file of definitions, and another one is the same anywhere else.
-    pub(super) fn has_left_definition(&self, other: &Self) -> bool {
-        self.file.rsplit('/').next().is_some_and(|name| name.starts_with('_')) && self.anywhere() == other.anywhere()
+    /// Whether another one is the same in another file of its chart, or one of them is in a file of definitions, which may be
+    /// that of a library.
+    pub(super) fn has_moved_in_chart(&self, other: &Self) -> bool {
+        let [old, new] = [self, other].map(|it| {
+            it.file.strip_suffix("Chart.yaml").or_else(|| it.file.rsplit_once("templates/").map(|(chart, _)| chart))
+        });
+        let is_defined = |it: &Self| it.file.rsplit('/').next().is_some_and(|name| name.starts_with('_'));
+        (old.is_some() && old == new || is_defined(self) || is_defined(other)) && self.anywhere() == other.anywhere()
     }
 
     /// What is wrong with it, in one sentence.

@@ -9,7 +9,7 @@ use std::sync::Arc;
 use super::args::Check;
 use super::baseline::{Around, Baselines};
 use super::charts::Rendered;
-use super::discover::{Found, Input, Origin, is_named_like_a_manifest, look};
+use super::discover::{Found, Input, Origin, is_named_like_a_manifest, is_seen, look};
 use super::exit::Failure;
 use super::git::Difference;
 use super::paths::shown;
@@ -73,7 +73,7 @@ impl Before<'_> {
     ) -> Result<Known, Failure> {
         let options = self.options;
         let baselines: BTreeSet<String> = self.baseline_files();
-        let of_charts = self.charts.files();
+        let of_charts = self.charts.files_before(difference);
         let matters = |file: &str| {
             is_named_like_a_manifest(Path::new(file)) || of_charts.contains(Path::new(file)) || baselines.contains(file)
         };
@@ -194,7 +194,7 @@ impl Before<'_> {
         let here = std::env::current_dir().and_then(std::fs::canonicalize).unwrap_or_default();
         let was_looked_at = |file: &str| {
             let below = file.strip_prefix(difference.root.as_str()).unwrap_or(file);
-            !below.split('/').any(|part| part.starts_with('.') || part == "node_modules")
+            ids.contains_key(file) || below.rsplit('/').enumerate().all(|(up, name)| is_seen(name, up > 0))
         };
         let mut inputs: Vec<Input> =
             self.left_out.iter().filter(|input| !difference.has(&input.location())).cloned().collect();

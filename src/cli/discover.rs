@@ -12,6 +12,7 @@ use std::io::Read;
 use std::path::{Path, PathBuf};
 use std::sync::{Mutex, PoisonError};
 
+pub(super) use self::walk::is_seen;
 use self::walk::{Seen, walk, walk_error};
 use super::beside;
 use super::exit::Failure;

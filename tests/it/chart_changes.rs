@@ -15,6 +15,11 @@ fn news(folder: &Path) -> String {
     found(&report(folder, &["--since", "HEAD", "--min-severity", "warning"]))
 }
 
+/// Objects that only Helm can read.
+fn template() -> String {
+    WEB.replace("  replicas: 3", "  {{- if true }}\n  replicas: 3\n  {{- end }}")
+}
+
 #[test]
 fn a_release_makes_no_old_finding_new() {
     let Some((chart, write)) = begin_chart("") else { return };
@@ -31,7 +36,9 @@ fn a_release_makes_no_old_finding_new() {
 
     recipe("1.1.0\nannotations: {artifacthub.io/changes: one more pod}");
     write("values.yaml", "pods: 4\n");
-    for file in ["tests/web_test.yaml", "values.schema.json", "README.md.gotmpl", "templates/NOTES.txt"] {
+    for file in
+        ["tests/web_test.yaml", "crds/shop.yaml", "values.schema.json", "README.md.gotmpl", "templates/NOTES.txt"]
+    {
         write(file, "{}\n");
     }
     git(chart.path(), &["add", "--all"]);
@@ -44,7 +51,47 @@ fn a_release_makes_no_old_finding_new() {
         assert!(news.ends_with(" pdb-blocks-eviction\n") && news.lines().count() == 1, "{news}");
     }
     std::fs::remove_file(chart.path().join("templates/budget.yaml")).unwrap();
-    assert!(news(chart.path()).contains("missing-pdb"));
+    assert_eq!(news(chart.path()), "templates/_pods.tpl:1 missing-pdb\n");
+}
+
+#[test]
+fn templates_that_are_tidied_up_make_no_old_finding_new() {
+    for folder in ["web", ".helm"] {
+        let Some((project, write)) = begin_chart(folder) else { return };
+        let write = |file: &str, text: &str| write(&format!("{folder}/templates/{file}"), text);
+        write("old/_web.tpl", &format!("{{{{ define \"web\" }}}}{WEB}{{{{ end }}}}"));
+        write("old/all.yaml", "{{ include \"web\" . }}\n");
+        commit(project.path());
+        assert_eq!(severities(&project, "missing-prestop-delay"), ["warning"]);
+        std::fs::remove_dir_all(project.path().join(folder).join("templates/old")).unwrap();
+        let template = template();
+        write("web.yaml", &template);
+        assert_eq!(news(project.path()), "", "{folder}");
+
+        commit(project.path());
+        let (pods, service) = template.split_once("---\n").unwrap();
+        write("web.yaml", service);
+        write("pods.yaml", pods);
+        assert_eq!(news(project.path()), "", "{folder}");
+    }
+}
+
+#[test]
+fn another_version_of_a_dependency_only_counts_where_it_is_downloaded() {
+    let Some((chart, write)) = begin_chart("") else { return };
+    let depend_on = |version: &str| {
+        let list = format!("dependencies: [{{name: cache, version: {version}, repository: 'oci://shop.invalid'}}]\n");
+        write("Chart.yaml", &format!("apiVersion: v2\nname: web\nversion: 1.0.0\n{list}"));
+        write("Chart.lock", &list);
+    };
+    write("templates/web.yaml", &template());
+    write(".gitignore", "charts\n");
+    depend_on("1.0.0");
+    commit(chart.path());
+    depend_on("1.1.0");
+    assert_eq!(news(chart.path()), "");
+    write("charts/cache/Chart.yaml", "apiVersion: v2\nname: cache\nversion: 1.1.0\n");
+    assert!(news(chart.path()).contains("missing-prestop-delay"));
 }
 
 #[test]

@@ -4,7 +4,7 @@ use std::fs::DirEntry;
 use std::io;
 use std::path::{Path, PathBuf};
 
-use super::layout::Layout;
+use super::layout::{Layout, has_templates};
 use super::texts::Texts;
 use crate::cli::helm::Scratch;
 use crate::cli::origins::CHART;
@@ -68,9 +68,8 @@ impl Copy {
             // `NOTES.txt` is no manifest.
             let Some((number, name, text)) = file else { return Ok(true) };
             let Some(Some(marked)) = marked.get(number) else { return Ok(false) };
-            // A folder in it may have the same name.
-            let is_top = |folder: &Path| folder.ends_with("templates") && folder.with_file_name(CHART).is_file();
-            let templates = from.ancestors().position(is_top).and_then(|up| to.ancestors().nth(up)).unwrap_or(to);
+            let templates =
+                from.ancestors().position(has_templates).and_then(|up| to.ancestors().nth(up)).unwrap_or(to);
             let is_partial = from.file_name().is_some_and(|name| name.to_string_lossy().starts_with('_'));
             if is_partial {
                 std::fs::write(to, text)?;
@@ -109,7 +108,13 @@ impl Draft<'_> {
         for entry in std::fs::read_dir(from)?.flatten() {
             let (path, copy) = (entry.path(), to.join(entry.file_name()));
             match entry.file_name().to_str() {
-                Some("templates") if path.is_dir() => lay_templates(&path, &copy, write)?,
+                Some("templates") if path.is_dir() => {
+                    lay_templates(&path, &copy, write)?;
+                    for within in layout.gone.iter().filter_map(|file| file.strip_prefix(&path).ok()) {
+                        std::fs::create_dir_all(copy.join(within).with_file_name(""))?;
+                        write(&path.join(within), &copy.join(within))?;
+                    }
+                }
                 Some("charts") if path.is_dir() => {
                     std::fs::create_dir_all(&copy)?;
                     let is_packed = |inner: &DirEntry| !layout.unpacked.contains(&inner.path());

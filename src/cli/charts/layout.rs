@@ -27,6 +27,8 @@ pub(super) struct Layout {
     pub(super) templates: Vec<PathBuf>,
     /// Of each template, the names of the dependencies that lead to its chart.
     pub(super) below: Vec<Vec<String>>,
+    /// Those templates that only a revision has.
+    pub(super) gone: Vec<PathBuf>,
     /// Own values of the charts in it and then its own, with the names of the dependencies that lead to them.
     pub(super) values: Vec<(PathBuf, Vec<String>)>,
     /// Manifests that templates read, or that `.helmignore` names: Helm decides what becomes of them.
@@ -78,12 +80,17 @@ pub(super) fn is_made_of(folder: &Path, files: &[&Path]) -> bool {
         let chart = dependency.beside(folder);
         let is_used = dependency.repository.starts_with("file://") && chart.is_dir();
         let mut parts = parts_of(chart).peekable();
-        // Without a file that it had, all old findings of those that use it would count as new.
-        is_used && parts.peek().is_some() && parts.all(|file| file.is_file())
+        // Without the values that it had, all old findings of those that use it would count as new.
+        is_used && parts.peek().is_some() && parts.all(|file| file.is_file() || !file.ends_with("values.yaml"))
     };
     parts_of(folder.to_owned()).next().is_some()
         || files.iter().copied().any(is_part)
             && Recipe::read(folder).is_some_and(|it| it.dependencies.iter().any(has_changed))
+}
+
+/// Whether a folder is that of a chart's templates. One in it may have the same name.
+pub(super) fn has_templates(folder: &Path) -> bool {
+    folder.ends_with("templates") && folder.with_file_name(CHART).is_file()
 }
 
 impl Layout {
@@ -99,6 +106,7 @@ impl Layout {
             name: crate::cli::paths::shown(folder, here),
             templates: Vec::new(),
             below: Vec::new(),
+            gone: Vec::new(),
             values: Vec::new(),
             tests: Vec::new(),
             beside: Vec::new(),
@@ -142,6 +150,27 @@ impl Layout {
         let is_needed = asked.any(|one| texts.iter().chain(&lists).any(|text| leans_on(text, &one.alias)));
         let absent = absent.iter().map(|&name| name.to_owned()).collect();
         (!texts.is_empty() && !is_needed).then(|| Self { absent, ..self.clone() })
+    }
+
+    /// The same chart with the templates that it had among some deleted files, if there are any.
+    pub(super) fn with_gone(&self, files: &[&Path]) -> Option<Self> {
+        let mut layout = None;
+        for &file in files.iter().filter(|file| self.is_around(file) && !file.ends_with("NOTES.txt")) {
+            let Some(folder) = file.ancestors().find(|folder| has_templates(folder)) else { continue };
+            if let Some((_, below)) = self.templates.iter().zip(&self.below).find(|(it, _)| it.starts_with(folder)) {
+                let layout = layout.get_or_insert_with(|| self.clone());
+                layout.templates.push(file.to_owned());
+                layout.below.push(below.clone());
+                layout.gone.push(file.to_owned());
+            }
+        }
+        layout
+    }
+
+    /// Whether it has a folder for other charts, which Helm may have filled.
+    pub(super) fn has_downloads(&self) -> bool {
+        let mut charts = self.beside.iter().map(|(_, folder)| folder).chain([&self.folder]);
+        charts.any(|chart| chart.join("charts").is_dir())
     }
 
     /// Whether a copy of it gets charts that are not in its folder.

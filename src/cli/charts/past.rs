@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
+use std::sync::Arc;
 
 use super::{Planned, Rendered};
 use crate::cli::git::Difference;
@@ -11,11 +12,21 @@ use crate::compose::{Rendering, helm};
 use crate::config::Settings;
 use crate::lint::File;
 use crate::source::SourceId;
+use crate::yaml::Node;
 
 /// How files of a chart end that have no say in what it prints.
 const UNPRINTED: &[&str] = &[".md", ".md.gotmpl", "/NOTES.txt", "/values.schema.json"];
 
 impl Rendered<'_> {
+    /// The files of the charts, with the templates that were deleted from them.
+    pub(in crate::cli) fn files_before(&self, difference: &Difference) -> BTreeSet<PathBuf> {
+        let mut files = self.files();
+        let gone = gone(difference);
+        let layouts = self.charts.layouts.iter().filter_map(|layout| layout.with_gone(&gone));
+        files.extend(layouts.flat_map(|layout| layout.gone));
+        files
+    }
+
     /// What the charts came to with the files of then, whose `texts` were others. Those that cannot be rendered as they were
     /// are left out, so that all findings in them count as new.
     pub(in crate::cli) fn before(
@@ -30,6 +41,12 @@ impl Rendered<'_> {
         let (known, now) = (self.files(), self.now.borrow());
         let old = all.filter(|(file, _)| known.contains(file) || texts.contains_key(&*slashes(file)));
         let mut plan = self.charts.plan(&files.iter().copied(), settings, old.collect());
+        let gone = gone(difference);
+        for planned in &mut plan.runs {
+            if let Some(layout) = planned.layout.with_gone(&gone) {
+                planned.layout = Arc::new(layout);
+            }
+        }
         let location: BTreeMap<_, _> = files.iter().map(|file| (file.id(), file.source().location())).collect();
         let mut renderings = Vec::new();
         plan.runs.retain(|planned| {
@@ -53,12 +70,21 @@ impl Rendered<'_> {
     }
 }
 
+/// The files that are no longer there.
+fn gone(difference: &Difference) -> Vec<&Path> {
+    difference.files().map(Path::new).filter(|file| !file.exists()).collect()
+}
+
 impl Planned {
     /// Whether Helm can be given what a file said, or does as well without. `known` has the files of all renderings.
     fn can_undo(&self, file: &Path, then: &str, known: &BTreeSet<PathBuf>) -> bool {
         let layout = &self.layout;
         if file.ends_with(CHART) {
-            return std::fs::read_to_string(file).is_ok_and(|now| parts_in(&now) == parts_in(then));
+            let parts = |recipe: &str| parts_in(recipe, layout.has_downloads());
+            return std::fs::read_to_string(file).is_ok_and(|now| parts(&now) == parts(then));
+        }
+        if file.ends_with("Chart.lock") {
+            return !layout.has_downloads();
         }
         if layout.templates.iter().chain(layout.values.iter().map(|(file, _)| file)).any(|own| own == file) {
             return true;
@@ -67,20 +93,25 @@ impl Planned {
         let reads_files = |template| std::fs::read_to_string(template).is_ok_and(|text| text.contains(".Files"));
         let may_be_read = || layout.is_around(file) && layout.templates.iter().any(reads_files);
         let has_values = known.contains(file) || helm::is_for_environment(&within);
-        let is_beside = if has_values { file.is_file() } else { self.is_of_tests(file) };
+        let is_beside = if has_values { file.is_file() } else { self.is_unrendered(file) };
         is_beside && !may_be_read() || UNPRINTED.iter().any(|ending| slashes(file).ends_with(ending))
     }
 
-    /// Whether a file is for the tests of the chart, or of one that it uses.
-    fn is_of_tests(&self, file: &Path) -> bool {
+    /// Whether a file is among the tests or the CRDs of the chart, or of one that it uses.
+    fn is_unrendered(&self, file: &Path) -> bool {
         let mut charts = self.layout.beside.iter().map(|(_, folder)| folder).chain([&self.layout.folder]);
-        charts.any(|chart| ["ci", "tests", "unittests"].iter().any(|folder| file.starts_with(chart.join(folder))))
+        charts
+            .any(|chart| ["ci", "crds", "tests", "unittests"].iter().any(|folder| file.starts_with(chart.join(folder))))
     }
 }
 
 /// What a `Chart.yaml` says about which files make the chart. All else Helm takes from the old text.
-fn parts_in(recipe: &str) -> Option<[Option<String>; 4]> {
+/// Git may not know what was downloaded, so that only the versions of dependencies tell that it has changed.
+fn parts_in(recipe: &str, has_downloads: bool) -> Option<Vec<String>> {
     let parsed = helm::first(SourceId(0), recipe)?;
     let root = parsed.trees.first()?.root();
-    Some(["apiVersion", "name", "type", "dependencies"].map(|key| Some(root.get(key)?.value.to_json())))
+    let own = ["apiVersion", "name", "type"].into_iter().filter_map(|key| root.get(key));
+    let dependencies = root.get("dependencies").into_iter().flat_map(|it| it.value.items()).flat_map(Node::entries);
+    let all = own.chain(dependencies.filter(|it| has_downloads || it.key != "version"));
+    Some(all.map(|it| format!("{}: {}", it.key, it.value.to_json())).collect())
 }

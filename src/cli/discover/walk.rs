@@ -40,10 +40,7 @@ pub(super) fn walk<S: FnMut(Seen<'_>) + Send>(
     begin: impl Fn() -> S,
 ) {
     let wanted = move |entry: &DirEntry| {
-        let name = entry.file_name();
-        let is_hidden = name.as_encoded_bytes().starts_with(b".");
-        name != "node_modules"
-            && (!is_hidden || promises_manifests(entry))
+        is_seen(&entry.file_name().to_string_lossy(), entry.file_type().is_some_and(|kind| kind.is_dir()))
             && !walked.iter().any(|walked| walked == entry.path())
     };
     WalkBuilder::new(folder)
@@ -63,9 +60,10 @@ pub(super) fn walk<S: FnMut(Seen<'_>) + Send>(
         });
 }
 
-fn promises_manifests(hidden: &DirEntry) -> bool {
-    let name = hidden.file_name().to_string_lossy().to_ascii_lowercase();
-    hidden.file_type().is_some_and(|kind| kind.is_dir()) && KEEPERS.iter().any(|word| name.contains(word))
+/// Whether a walk looks at a file or a folder, by its name.
+pub(in crate::cli) fn is_seen(name: &str, is_folder: bool) -> bool {
+    let promises_manifests = || is_folder && KEEPERS.iter().any(|word| name.to_ascii_lowercase().contains(word));
+    name != "node_modules" && (!name.starts_with('.') || promises_manifests())
 }
 
 fn see_entry(entry: DirEntry, counts: &dyn Fn(&Path) -> bool, see: &mut impl FnMut(Seen<'_>)) {
