@@ -57,11 +57,16 @@ pub(super) enum Refusal {
 impl Helm {
     /// The one that is named, or the first on the `PATH`.
     pub(super) fn find(named: Option<&Path>) -> Option<Self> {
+        let on_path = |name: &Path| {
+            std::env::split_paths(&std::env::var_os("PATH")?)
+                .map(|folder| folder.join(format!("{}{}", name.display(), std::env::consts::EXE_SUFFIX)))
+                .find(|file| file.is_absolute() && file.is_file())
+        };
+        // It runs in another folder, and without a `PATH`.
         let program = match named {
-            Some(program) => program.to_owned(),
-            None => std::env::split_paths(&std::env::var_os("PATH")?)
-                .map(|folder| folder.join(format!("helm{}", std::env::consts::EXE_SUFFIX)))
-                .find(|file| file.is_absolute() && file.is_file())?,
+            Some(name) if name.components().count() == 1 => on_path(name).unwrap_or_else(|| name.to_owned()),
+            Some(path) => std::path::absolute(path).unwrap_or_else(|_| path.to_owned()),
+            None => on_path(Path::new("helm"))?,
         };
         Some(Self { program, home: Arc::default(), stop: None, is_for_openshift: false })
     }
