@@ -24,6 +24,8 @@ use crate::source::{SourceId, Span};
 pub struct Rendering {
     /// What people call it: the folder of the kustomization, for a chart with the files of values.
     pub name: String,
+    /// The same from the top of its project, whatever the working directory is: that tells what it is for.
+    pub name_in_project: Option<String>,
     /// Whether it is a chart.
     pub is_chart: bool,
     /// Whether it is a chart that nobody here installs with these values: whoever does has to give what is empty in them.

@@ -130,7 +130,9 @@ pub struct Wish {
 /// What is applied together, and has a finding.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Root {
-    /// The folder of its kustomization.
+    /// The folder of its kustomization, from the top of the project.
+    pub name_in_project: String,
+    /// The same as it is printed.
     pub name: String,
     /// The object as it is applied.
     pub object: Option<ObjectName>,

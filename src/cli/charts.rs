@@ -118,6 +118,7 @@ impl Charts {
             let recipe = folder.join(CHART);
             let recipe = inside.iter().find(|(_, input)| input.file() == Some(&recipe)).or_else(|| inside.first());
             let Some((role, project)) = recipe.map(|(_, recipe)| (recipe.role, recipe.project)) else { continue };
+            layout.top = slashes(&folder).get(..project).map(PathBuf::from);
             let input = |file: &Path| Input { project, ..Input::of_file(file.to_owned(), role, &here) };
             inputs.extend(layout.files().map(input));
             layouts.push(Arc::new(layout));
@@ -174,7 +175,7 @@ impl Charts {
             if files.iter().any(|file| layout.is_around(file))
                 && let Some(mut new) = Layout::read(&layout.folder, self.helm.is_some(), &self.here)
             {
-                new.is_asked = layout.is_asked;
+                (new.is_asked, new.top) = (layout.is_asked, layout.top.clone());
                 *layout = Arc::new(new);
             }
         }

@@ -41,7 +41,7 @@ impl Sign {
         let signs = [
             slices_gpus(text).then_some(Self::SlicedGpus),
             (has(|kind| kind == "NodePool") && text.contains(".com/gpu")).then_some(Self::GpuPool),
-            (source.path.contains("values") && syncs_on_server(text)).then_some(Self::SyncOnServer),
+            (source.within_project().contains("values") && syncs_on_server(text)).then_some(Self::SyncOnServer),
             (has(|kind| kind.ends_with("Policy")) && makes_budgets(text)).then_some(Self::BudgetMaker),
             names_class(settings, "eks.amazonaws.com/").then_some(Self::AutoMode),
             names_class(settings, ".k8s.aws/").then_some(Self::AwsController),

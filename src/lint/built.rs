@@ -136,7 +136,7 @@ impl Project<'_> {
     ) -> Vec<Instance> {
         // Of two environments that are alike, the one that somebody relies on decides.
         let first =
-            alike.iter().min_by_key(|world| (Purpose::of(&world.file.source), !is_for_users(&world.rendering.name)));
+            alike.iter().min_by_key(|world| (Purpose::of(&world.file.source), !is_for_users(world.name_in_project())));
         let Some(first) = first else { return Vec::new() };
         let mut project = Project::new([&first.file], &in_turn);
         project.cluster.share_owner(&self.cluster);
@@ -356,7 +356,7 @@ fn leave_one_cause(found: &mut Vec<Instance>) {
 /// for all environments that are made of the same files.
 fn follow_production(found: &mut [Instance], worlds: &[&World]) {
     let is_warning = |one: &Instance| one.severity() == Severity::Warning;
-    let is_for_users = |one: &Instance| one.built.roots.iter().any(|root| is_for_users(&root.name));
+    let is_for_users = |one: &Instance| one.built.roots.iter().any(|root| is_for_users(&root.name_in_project));
     let about_pods = |one: &&Instance| one.found.0.group == rule::Group::Replicas && one.object.is_some();
     let files = |one: &Instance| -> BTreeSet<SourceId> {
         let its = worlds.iter().filter(|world| one.built.roots.iter().any(|root| root.name == world.rendering.name));

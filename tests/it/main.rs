@@ -51,5 +51,6 @@ mod styles;
 mod support;
 mod suppress;
 mod usual;
+mod working_folder;
 mod workspace;
 mod yaml;

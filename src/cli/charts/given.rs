@@ -60,8 +60,8 @@ pub(super) struct Given {
 pub(super) struct Order {
     pub(super) source: SourceId,
     pub(super) file: PathBuf,
-    /// What people call it.
-    name: String,
+    /// What tells it from other releases in that file, if there are any.
+    release: Option<String>,
     inline: Inline,
     /// The files with values once for each piece of them that has some, with nothing else left in it.
     texts: Vec<(SourceId, String)>,
@@ -83,11 +83,12 @@ impl Given {
         self.order.as_ref().map(|order| &order.inline.values).filter(|values| !values.is_empty())
     }
 
-    /// What people call a rendering: the chart's folder, with the values that are not its own.
+    /// What people in a folder call a rendering: the chart's folder, with the values that are not its own.
     pub(super) fn title(&self, layout: &Layout, here: &Path) -> String {
         let given = self.name(&layout.folder, here);
-        let chart = if layout.name.is_empty() { "." } else { &layout.name };
-        if given.is_empty() { layout.name.clone() } else { format!("{chart} with {given}") }
+        let folder = shown(&layout.folder, here);
+        let chart = if folder.is_empty() { "." } else { &folder };
+        if given.is_empty() { folder } else { format!("{chart} with {given}") }
     }
 
     /// What tells it from the chart with its own values.
@@ -95,7 +96,11 @@ impl Given {
         let file =
             |file: &PathBuf| file.strip_prefix(chart).map_or_else(|_| shown(file, here), |file| shown(file, here));
         let files = self.own.iter().chain(&self.files).map(file);
-        let order = self.order.as_ref().filter(|order| !order.inline.values.is_empty()).map(|order| order.name.clone());
+        let order = self.order.as_ref().filter(|order| !order.inline.values.is_empty());
+        let order = order.map(|Order { file, release, .. }| match release {
+            Some(release) => format!("{} ({release})", shown(file, here)),
+            None => shown(file, here),
+        });
         files.chain(order).collect::<Vec<_>>().join(" and ")
     }
 
@@ -386,7 +391,7 @@ fn given(release: Release, found: (Inline, Vec<(SourceId, String)>), ordering: &
     let folder = beside.to_str().unwrap_or("");
     given.part = release.number.map(|number| chart_path(folder, number));
     given.release = Some(release.given_name).filter(|name| is_release_name(name));
-    let name = if *is_only { source.path.clone() } else { format!("{} ({})", source.path, release.name) };
+    let name = (!*is_only).then_some(release.name);
     let (values, mut texts) = found;
     texts.extend(release.inline.places.iter().map(|place| (file.id(), helm::only(text, *place))));
     if release.inline.places.is_empty() {
@@ -395,7 +400,7 @@ fn given(release: Release, found: (Inline, Vec<(SourceId, String)>), ordering: &
     }
     let inline = values.and(release.inline);
     let location = PathBuf::from(source.location());
-    given.order = Some(Order { source: file.id(), file: location, name, inline, texts });
+    given.order = Some(Order { source: file.id(), file: location, release: name, inline, texts });
     given
 }
 

@@ -21,6 +21,8 @@ use crate::yaml::{Node, Value};
 #[derive(Clone)]
 pub(super) struct Layout {
     pub(super) folder: PathBuf,
+    /// Where its project begins.
+    pub(super) top: Option<PathBuf>,
     /// As it is printed.
     pub(super) name: String,
     /// Templates of the chart and of those in it, definitions included.
@@ -117,6 +119,7 @@ impl Layout {
             chart: recipe.name.clone(),
             folder: folder.to_owned(),
             dependencies,
+            top: None,
             stray: None,
             is_asked: true,
             contents: OnceLock::new(),

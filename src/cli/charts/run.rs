@@ -61,7 +61,11 @@ struct Fed<'r> {
 impl Run<'_> {
     /// What it comes to, as it was kept or by Helm.
     pub(super) fn render(&self) -> Option<Rendering> {
-        let name = self.given.title(self.layout, self.here);
+        let name_in_project = self.layout.top.as_ref().map(|top| self.given.title(self.layout, top));
+        Some(Rendering { name_in_project, ..self.render_as(self.given.title(self.layout, self.here))? })
+    }
+
+    fn render_as(&self, name: String) -> Option<Rendering> {
         let (awaits_values, &Given { is_amended, is_uncounted, .. }) = (!self.given.is_installed, self.given);
         if let Some(stray) = &self.layout.stray {
             let link = stray.strip_prefix(&self.layout.folder).unwrap_or(stray).display();

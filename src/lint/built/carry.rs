@@ -117,7 +117,11 @@ impl<'w> Carrier<'w> {
             annotations: annotations.collect(),
             around: self.around(place),
             patched: self.piece(place).map(|piece| piece.place).filter(|mapping| mapping.source != span.source),
-            roots: vec![Root { name: name.clone(), object: object.clone() }],
+            roots: vec![Root {
+                name_in_project: self.world.name_in_project().to_owned(),
+                name: name.clone(),
+                object: object.clone(),
+            }],
             wishes: repair.into_iter().filter(|_| is_chart && !self.may_get_claim(rule.id, span)).map(wish).collect(),
             of: 1,
             is_chart,

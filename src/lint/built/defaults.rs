@@ -36,8 +36,11 @@ pub(super) fn settle<'f>(found: &mut [Instance], worlds: &[&World], file: impl F
         let Some(plain) = all.iter().find(|it| it.is_chart && values_of(&it.name).is_none()) else { continue };
         let is_own = plain.awaits_values && file(*recipe).is_some_and(|recipe| !recipe.is_published);
         uncounted.extend((is_own && !partial.is_empty()).then_some(&*plain.name));
-        let is_applied =
-            |it: &&Rendering| !it.is_chart || !it.is_amended && values_of(&it.name).is_some_and(is_for_users);
+        let is_applied = |it: &&Rendering| {
+            !it.is_chart
+                || !it.is_amended
+                    && values_of(it.name_in_project.as_ref().unwrap_or(&it.name)).is_some_and(is_for_users)
+        };
         let holds_it = |other: &&World| {
             let theirs = &other.rendering.templates;
             !theirs.contains(recipe) && plain.templates.iter().all(|id| id == recipe || theirs.contains(id))

@@ -88,7 +88,7 @@ impl<'w> Fellows<'w> {
             !std::ptr::eq(world, *other)
                 && cluster.is_supplied(subject, Absent::Pods, object)
                 && workloads(world).all(|name| name != object.name())
-                && !are_other_places(&world.rendering.name, &other.rendering.name)
+                && !are_other_places(world.name_in_project(), other.name_in_project())
         });
         found.map(|(_, object)| *object)
     }
@@ -120,7 +120,7 @@ impl<'w> Fellows<'w> {
 fn are_fellows(one: &World, other: &World) -> bool {
     !workloads(one).any(|name| workloads(other).any(|theirs| theirs == name))
         && one.rendering.inputs.intersection(&other.rendering.inputs).all(|id| one.rendering.orders.contains(id))
-        && !are_other_places(&one.rendering.name, &other.rendering.name)
+        && !are_other_places(one.name_in_project(), other.name_in_project())
         && Purpose::of(&other.file.source) <= Purpose::of(&one.file.source)
 }
 

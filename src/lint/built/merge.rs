@@ -198,7 +198,8 @@ impl Project<'_> {
 
 /// Of the overlays with one finding the first gives it its names and numbers, and those of production matter most.
 fn put_production_first(diagnostics: &mut [Diagnostic]) {
-    let is_other = |built: &Built| !built.is_chart && !built.roots.iter().any(|root| is_for_users(&root.name));
+    let is_other =
+        |built: &Built| !built.is_chart && !built.roots.iter().any(|root| is_for_users(&root.name_in_project));
     for here in diagnostics.chunk_by_mut(|a, b| (a.finding.span, a.rule.id) == (b.finding.span, b.rule.id)) {
         here.sort_by_cached_key(|diagnostic| diagnostic.built.as_deref().is_some_and(is_other));
     }

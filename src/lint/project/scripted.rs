@@ -123,7 +123,11 @@ fn applies_base(diagnostic: &Diagnostic, repositories: &Repositories, source: &S
         let folder = line.split_once("apply -k ").and_then(|(_, rest)| rest.split_whitespace().next());
         folder.map(|folder| folder.trim_matches(['"', '.', '/'])).is_some_and(|folder| {
             source.location().contains(&format!("/{folder}/"))
-                && built.roots.iter().all(|root| !root.name.is_empty() && !root.name.ends_with(folder))
+                && built
+                    .roots
+                    .iter()
+                    .map(|root| &root.name_in_project)
+                    .all(|it| !it.is_empty() && !it.ends_with(folder))
         })
     };
     Some(format!(

@@ -244,6 +244,7 @@ impl Site<'_, '_, '_> {
         });
         let text_of = |place: Span| self.charts.text(place).or_else(|| self.paths.text(place));
         let mut rendering = rendering(folder_of(&file.source.path), built, &text_of);
+        rendering.name_in_project = Some(folder_of(file.source.within_project()).to_owned());
         rendering.orders.extend(order.map(Order::source));
         self.charts.unfold(&mut rendering);
         Some(World::new(Some(folder), rendering, self.hasher))

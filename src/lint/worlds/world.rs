@@ -33,6 +33,11 @@ pub(in crate::lint) struct World {
 }
 
 impl World {
+    /// What it is called from the top of its project.
+    pub(in crate::lint) fn name_in_project(&self) -> &str {
+        self.file.source.within_project()
+    }
+
     /// Those of its objects that make pods.
     pub(in crate::lint) fn workloads(&self) -> impl Iterator<Item = &model::Object> {
         self.file.objects.iter().filter(|object| matches!(object.body, model::Body::Workload(_)))
@@ -70,6 +75,7 @@ impl World {
     pub(in crate::lint) fn new(folder: Option<String>, mut rendering: Rendering, hasher: &RandomState) -> Self {
         let mut source = Source::new(rendering.name.clone(), Vec::new(), Role::Focus);
         source.text = std::mem::take(&mut rendering.text);
+        source.location.clone_from(&rendering.name_in_project);
         source.is_built = true;
         let hash = hasher.hash_one(&source.text);
         let is_refused = rendering.problems.iter().any(|problem| problem.kind == ProblemKind::Refused);
