@@ -37,6 +37,21 @@ fn so_is_a_chart() {
     }
 }
 
+#[test]
+fn production_speaks_for_no_other_overlay_wherever_the_project_lies() {
+    let folder = project(&[
+        ("prod/shop/base/kustomization.yaml", "resources: [web.yaml]\n"),
+        ("prod/shop/base/web.yaml", &WEB.replace("replicas: 3", "replicas: 1")),
+        ("prod/shop/blue/kustomization.yaml", "resources: [../base]\n"),
+        ("prod/shop/live/kustomization.yaml", "resources: [../base]\nreplicas: [{name: web, count: 3}]\n"),
+    ]);
+    let shop = folder.path().join("prod/shop");
+    for here in [".", "live", "../.."] {
+        let report = report(&shop.join(here), &["--select", "single-replica", shop.to_str().unwrap()]);
+        assert_eq!(report["diagnostics"][0]["severity"], "info", "from {here}");
+    }
+}
+
 #[cfg(unix)]
 #[test]
 fn helm_is_named_as_in_a_shell() {

@@ -132,6 +132,7 @@ impl<'p> Evidence<'p> {
     /// Whether one world tells something about another.
     fn speaks_for(&self, one: usize, other: usize) -> bool {
         let (Some(a), Some(b)) = (self.worlds.get(one), self.worlds.get(other)) else { return false };
+        let (ours, theirs) = (a.world.name_in_project(), b.world.name_in_project());
         let (a, b) = (&a.world.rendering, &b.world.rendering);
         let speaks = if a.is_chart || b.is_chart {
             // The values that a chart is tested with try all that it can do.
@@ -139,9 +140,9 @@ impl<'p> Evidence<'p> {
                 a.inputs.iter().filter_map(|id| *self.files.get(id.0 as usize)?).any(File::is_for_chart_test);
             // Values that somebody installs it with say more than its own, with which nobody does.
             let is_overruled = a.is_chart && a.awaits_values && b.is_chart && !b.awaits_values;
-            !is_tried && !is_overruled && (is_for_users(&b.name) || !is_for_users(&a.name))
+            !is_tried && !is_overruled && (is_for_users(theirs) || !is_for_users(ours))
         } else {
-            speaks_for(&a.name, &b.name)
+            speaks_for(ours, theirs)
         };
         speaks && self.are_alike(one, other)
     }
@@ -150,13 +151,18 @@ impl<'p> Evidence<'p> {
     /// workloads.
     fn are_alike(&self, one: usize, other: usize) -> bool {
         let (Some(a), Some(b)) = (self.worlds.get(one), self.worlds.get(other)) else { return false };
+        let above = |world: &'p World| {
+            let file = world.rendering.inputs.first().and_then(|id| *self.files.get(id.0 as usize)?);
+            (file.map(|it| it.source.top()), folder_of(world.name_in_project()))
+        };
+        let are_siblings = above(a.world) == above(b.world);
         let (a, b) = (&a.world.rendering, &b.world.rendering);
         let same_workloads = || {
             let (Some(a), Some(b)) = (self.workloads(one), self.workloads(other)) else { return false };
             a.is_subset(b) || b.is_subset(a)
         };
         // Two charts side by side are two applications, whatever both call a part of theirs.
-        let lie_near = !(a.is_chart && b.is_chart) && folder_of(&a.name) == folder_of(&b.name);
+        let lie_near = !(a.is_chart && b.is_chart) && are_siblings;
         !a.inputs.is_disjoint(&b.inputs) || lie_near && same_workloads()
     }
 }

@@ -59,7 +59,7 @@ impl File {
         let gone = model::gone_with(api_version, kind)?;
         let is_patch =
             kind == "CustomResourceDefinition" && !["names:", "names\""].iter().any(|names| document.contains(names));
-        if is_patch || self.source.location().contains("v1beta1") {
+        if is_patch || self.source.within_project().contains("v1beta1") {
             return None;
         }
         let name = if name.is_empty() { String::new() } else { format!(" `{name}`") };
