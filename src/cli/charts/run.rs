@@ -141,10 +141,16 @@ impl Run<'_> {
         if !marked.iter().any(Instance::has_computed_object) {
             return Ok(marked);
         }
-        match by(helm::mark_with_ingredients) {
-            Err(Refusal::Said(_) | Refusal::Long) => Ok(marked),
-            finer => finer,
-        }
+        let mut finer = match by(helm::mark_with_ingredients) {
+            Err(Refusal::Stopped) => return Err(Refusal::Stopped),
+            finer => finer.unwrap_or_default(),
+        };
+        // A definition that runs twice may change what other templates print.
+        let best = |plain: Instance| {
+            let at = finer.iter().position(|it| it.path == plain.path).filter(|_| plain.has_computed_object());
+            at.map_or(plain, |at| finer.swap_remove(at))
+        };
+        Ok(marked.into_iter().map(best).collect())
     }
 
     /// What may be written in the chart's files to fulfil wishes about a rendering.
