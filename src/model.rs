@@ -2,6 +2,7 @@
 //!
 //! A model says what is written, never what it comes to: defaults, percentages and relations are the index's business.
 
+mod api;
 mod config_map;
 mod decode;
 mod defaults;
@@ -65,7 +66,7 @@ pub use service::{
 };
 pub(crate) use service::{names_file_system, never_attaches};
 pub(crate) use sole::{forbids_more, recreates_for_one};
-pub(crate) use spelling::{HARMLESS, LASTING, typing_mistakes};
+pub(crate) use spelling::{HARMLESS, LASTING, surely_meant, typing_mistakes};
 pub(crate) use variables::expand;
 pub use webhook::{Webhook, WebhookRule};
 pub use workload::{BlueGreen, Canary, Misplaced, Rolling, Strategy, Workload, WorkloadKind};

@@ -21,7 +21,7 @@ use crate::model::{
     Action, Amount, Autoscaler, AutoscalerKind, Expression, Field, Operator, Problem, ProblemKind, Selector, Spanned,
     Storage, WorkloadKind,
 };
-use crate::repair::{Repair, Value};
+use crate::repair::{Applicability, Repair, Value};
 use crate::source::Span;
 
 /// The field of the grace period.
@@ -110,9 +110,13 @@ impl Cluster<'_> {
 
     /// Whether a workload has a field where the API does not know it.
     pub fn has_stray_field(&self, workload: WorkloadRef<'_>, name: &str) -> bool {
+        self.has_stray_field_in(workload.object.span, name)
+    }
+
+    fn has_stray_field_in(&self, place: Span, name: &str) -> bool {
         let name = format!("`{name}`");
         let names = |message: &str| message.split_once("has no field ").is_some_and(|(_, all)| all.contains(&name));
-        self.misspelled_fields().any(|it| workload.object.span.contains(it.span) && names(&it.message))
+        self.misspelled_fields().any(|it| place.contains(it.span) && names(&it.message))
     }
 
     /// Whether there is any such field within a place.
@@ -120,9 +124,10 @@ impl Cluster<'_> {
         self.misspelled_fields().any(|it| place.contains(it.span))
     }
 
-    /// Whether a field of a container has to be moved first: it may be the hook.
+    /// Whether a field of a container has to be mended by hand first: it may be the hook.
     fn has_misplaced_field(&self, container: ContainerRef<'_>) -> bool {
-        self.misspelled_fields().any(|problem| problem.repair.is_none() && container.span.contains(problem.span))
+        let is_by_hand = |it: &Problem| it.repair.as_ref().is_none_or(|it| it.applicability == Applicability::Shown);
+        self.misspelled_fields().any(|problem| is_by_hand(problem) && container.span.contains(problem.span))
     }
 
     /// The kubelet's own sleep in place of a hook that cannot run, by the name of its handler.

@@ -7,6 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::apply::{Round, round_of};
 use crate::finding::Severity;
+use crate::model::REQUIRED;
 use crate::repair::Applicability;
 use crate::report::{Diagnostic, ObjectName, Report};
 use crate::rule::{ALL, Group, Rule};
@@ -118,8 +119,8 @@ impl<L: FnMut(&Texts) -> Report> Careful<L> {
         loop {
             let mut chosen = self.chosen(report);
             // What could not be read, or is refused as a whole, may have errors that are only seen then.
-            let turn = chosen.iter().map(|diagnostic| Turn::of(diagnostic.rule)).min()?;
-            chosen.retain(|diagnostic| Turn::of(diagnostic.rule) == turn);
+            let turn = chosen.iter().map(|diagnostic| Turn::of(diagnostic)).min()?;
+            chosen.retain(|diagnostic| Turn::of(diagnostic) == turn);
             let harms = |round: &Round, next: &Report| {
                 let after = next.diagnostics.iter().filter(|it| turn.answers_for(it, least));
                 brings_error(&report.diagnostics, after, &round.fixed)
@@ -187,14 +188,17 @@ const WORSE_THAN_REFUSAL: &[&str] =
 enum Turn {
     /// Of what is refused.
     Form,
+    /// Of fields without which the object is refused.
+    Required,
     /// Of fields that some clients drop, so that the object may run without them.
     Spelling,
     Rest,
 }
 
 impl Turn {
-    fn of(rule: &Rule) -> Self {
+    fn of(Diagnostic { rule, finding, .. }: &Diagnostic) -> Self {
         match rule.id {
+            "misspelled-field" if finding.message.contains(REQUIRED) => Self::Required,
             "misspelled-field" => Self::Spelling,
             _ if reveals(rule) => Self::Form,
             _ => Self::Rest,
@@ -207,7 +211,8 @@ impl Turn {
         let is_news = error.rule.group != Group::Input || error.rule.id == "kustomization-refused";
         match self {
             Self::Form => WORSE_THAN_REFUSAL.contains(&error.rule.id) && !goes(least),
-            Self::Spelling => is_news && !goes(Applicability::Safe),
+            Self::Required => is_news && !goes(Applicability::Safe),
+            Self::Spelling => (is_news || error.rule.id == "object-rejected") && !goes(Applicability::Safe),
             Self::Rest => true,
         }
     }

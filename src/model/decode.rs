@@ -1,6 +1,10 @@
 //! From nodes to fields: types, placeholders, near misses of keys.
 
+mod conditions;
 mod fields;
+mod fit;
+mod slips;
+mod step;
 mod unknown;
 mod wording;
 

@@ -4,6 +4,8 @@
 
 /// The fields of one mapping.
 pub(super) struct Mapping {
+    /// The name of its type in `data/api-types.txt`; empty where it has none, or several.
+    pub(super) api: &'static str,
     /// All names that the API knows. None: any name may be legal.
     pub(super) legal: &'static [&'static str],
     /// Mappings close by whose fields are written here by mistake, and what to call the place where they belong.
@@ -16,7 +18,11 @@ pub(super) struct Mapping {
 
 impl Mapping {
     const fn new(legal: &'static [&'static str], elsewhere: &'static [(&'static Mapping, &'static str)]) -> Self {
-        Self { legal, elsewhere, of_others: &[], required: &[] }
+        Self { api: "", legal, elsewhere, of_others: &[], required: &[] }
+    }
+
+    const fn of(self, api: &'static str) -> Self {
+        Self { api, ..self }
     }
 
     const fn without(self, of_others: &'static [(&'static str, &'static str)]) -> Self {
@@ -51,7 +57,8 @@ pub(super) static OBJECT: Mapping = Mapping::new(
 )
 .requiring(&["metadata", "spec"]);
 /// What belongs into metadata.
-static LABELLED: Mapping = Mapping::new(&["annotations", "labels", "name", "namespace"], &[]);
+static LABELLED: Mapping = Mapping::new(&["annotations", "labels", "name", "namespace"], &[])
+    .of("ObjectMeta");
 /// Where that belongs; a CronJob has it further below.
 pub(super) const MAKER: &str = "`spec` of the object that makes the pods";
 /// What belongs to the object that makes the pods. Misplaced update settings are the model's, not spelling's, business.
@@ -70,6 +77,15 @@ static OF_SELECTING: Mapping = Mapping::new(
     &["maxUnavailable", "minAvailable", "replicas", "serviceName", "strategy", "template", "updateStrategy"],
     &[],
 );
+
+/// What stands beside that of an affinity or a spreading.
+static OF_TERM: Mapping = Mapping::new(&["matchLabelKeys", "maxSkew", "minDomains", "topologyKey", "whenUnsatisfiable"], &[]);
+
+/// Mappings whose fields are looked for right behind them, because requests depend on them.
+pub(super) static FOLLOWED: &[&Mapping] = &[
+    &DAEMON_SET_STRATEGY, &DEPLOYMENT_STRATEGY, &GRPC, &HANDLER, &INGRESS_BACKEND, &INGRESS_HTTP, &INGRESS_PORT,
+    &INGRESS_SERVICE, &NODE_AFFINITY, &NODE_SELECTOR, &POD_AFFINITY, &SCALE_TARGET, &STATEFUL_SET_STRATEGY, &TCP_SOCKET,
+];
 
 /// What gets into a map of strings by a slip of indentation, or when the map is written in between: the lists and mappings
 /// around it.
@@ -121,12 +137,15 @@ pub(super) static OBJECT_META: Mapping = Mapping::new(
         "finalizers", "generateName", "generation", "labels", "managedFields", "name", "namespace",
         "ownerReferences", "resourceVersion", "selfLink", "uid"],
     &[(&BLOCKS_OF_OBJECT, "the place beside `metadata`")],
-);
+)
+.of("ObjectMeta");
 pub(super) static LABEL_SELECTOR: Mapping = Mapping::new(
     &["matchExpressions", "matchLabels"],
-    &[(&OF_SELECTING, "`spec`")],
-);
-pub(super) static LABEL_REQUIREMENT: Mapping = Mapping::new(&["key", "operator", "values"], &[]);
+    &[(&OF_SELECTING, "`spec`"), (&OF_TERM, "the place beside `labelSelector`")],
+)
+.of("LabelSelector");
+pub(super) static LABEL_REQUIREMENT: Mapping = Mapping::new(&["key", "operator", "values"], &[])
+    .of("LabelSelectorRequirement");
 pub(super) static DEPLOYMENT: Mapping = Mapping::new(
     &["minReadySeconds", "paused", "progressDeadlineSeconds", "replicas", "revisionHistoryLimit", "rollbackTo",
         "selector", "strategy", "template"],
@@ -137,27 +156,33 @@ pub(super) static DEPLOYMENT: Mapping = Mapping::new(
     ("serviceName", ONLY_STATEFUL_SETS),
     ("volumeClaimTemplates", ONLY_STATEFUL_SETS),
 ])
-.requiring(&["selector", "template"]);
-pub(super) static DEPLOYMENT_STRATEGY: Mapping = Mapping::new(&["rollingUpdate", "type"], &[(&OF_WORKLOAD, "`spec`")]);
+.requiring(&["selector", "template"])
+.of("DeploymentSpec");
+pub(super) static DEPLOYMENT_STRATEGY: Mapping = Mapping::new(&["rollingUpdate", "type"], &[(&OF_WORKLOAD, "`spec`")])
+    .of("DeploymentStrategy");
 pub(super) static DEPLOYMENT_ROLLING: Mapping = Mapping::new(
     &["maxSurge", "maxUnavailable"],
     &[(&DEPLOYMENT_STRATEGY, "`strategy`"), (&OF_WORKLOAD, "`spec`")],
 )
-.without(&[("partition", ONLY_STATEFUL_SETS)]);
+.without(&[("partition", ONLY_STATEFUL_SETS)])
+.of("RollingUpdateDeployment");
 pub(super) static STATEFUL_SET: Mapping = Mapping::new(
     &["minReadySeconds", "ordinals", "persistentVolumeClaimRetentionPolicy", "podManagementPolicy", "replicas",
         "revisionHistoryLimit", "selector", "serviceName", "template", "updateStrategy", "volumeClaimTemplates"],
     &[(&POD_TEMPLATE, "`template`"), (&POD_SPEC, "`template.spec`"), (&AFFINITY, "`template.spec.affinity`")],
 )
 .without(&[("maxSurge", NEVER_SURGES), ("paused", ONLY_DEPLOYMENTS), ("progressDeadlineSeconds", ONLY_DEPLOYMENTS)])
-.requiring(&["selector", "template"]);
+.requiring(&["selector", "template"])
+.of("StatefulSetSpec");
 pub(super) static STATEFUL_SET_STRATEGY: Mapping = Mapping::new(&["rollingUpdate", "type"], &[(&OF_WORKLOAD, "`spec`")])
-    .without(&[("maxSurge", NEVER_SURGES)]);
+    .without(&[("maxSurge", NEVER_SURGES)])
+    .of("StatefulSetUpdateStrategy");
 pub(super) static STATEFUL_SET_ROLLING: Mapping = Mapping::new(
     &["maxUnavailable", "partition"],
     &[(&STATEFUL_SET_STRATEGY, "`updateStrategy`"), (&OF_WORKLOAD, "`spec`")],
 )
-.without(&[("maxSurge", NEVER_SURGES)]);
+.without(&[("maxSurge", NEVER_SURGES)])
+.of("RollingUpdateStatefulSetStrategy");
 pub(super) static DAEMON_SET: Mapping = Mapping::new(
     &["minReadySeconds", "revisionHistoryLimit", "selector", "template", "templateGeneration", "updateStrategy"],
     &[(&POD_TEMPLATE, "`template`"), (&POD_SPEC, "`template.spec`")],
@@ -170,46 +195,55 @@ pub(super) static DAEMON_SET: Mapping = Mapping::new(
     ("serviceName", ONLY_STATEFUL_SETS),
     ("volumeClaimTemplates", ONLY_STATEFUL_SETS),
 ])
-.requiring(&["selector", "template"]);
-pub(super) static DAEMON_SET_STRATEGY: Mapping = Mapping::new(&["rollingUpdate", "type"], &[(&OF_WORKLOAD, "`spec`")]);
+.requiring(&["selector", "template"])
+.of("DaemonSetSpec");
+pub(super) static DAEMON_SET_STRATEGY: Mapping = Mapping::new(&["rollingUpdate", "type"], &[(&OF_WORKLOAD, "`spec`")])
+    .of("DaemonSetUpdateStrategy");
 pub(super) static DAEMON_SET_ROLLING: Mapping = Mapping::new(
     &["maxSurge", "maxUnavailable"],
     &[(&DAEMON_SET_STRATEGY, "`updateStrategy`"), (&OF_WORKLOAD, "`spec`")],
 )
-.without(&[("partition", ONLY_STATEFUL_SETS)]);
+.without(&[("partition", ONLY_STATEFUL_SETS)])
+.of("RollingUpdateDaemonSet");
 pub(super) static REPLICA_SET: Mapping = Mapping::new(
     &["minReadySeconds", "replicas", "selector", "template"],
     &[(&POD_TEMPLATE, "`template`"), (&POD_SPEC, "`template.spec`")],
 )
-.requiring(&["selector", "template"]);
+.requiring(&["selector", "template"])
+.of("ReplicaSetSpec");
 pub(super) static REPLICATION_CONTROLLER: Mapping = Mapping::new(
     &["minReadySeconds", "replicas", "selector", "template"],
     &[(&POD_TEMPLATE, "`template`"), (&POD_SPEC, "`template.spec`")],
 )
-.requiring(&["template"]);
+.requiring(&["template"])
+.of("ReplicationControllerSpec");
 pub(super) static JOB: Mapping = Mapping::new(
     &["activeDeadlineSeconds", "backoffLimit", "backoffLimitPerIndex", "completionMode", "completions", "managedBy",
         "manualSelector", "maxFailedIndexes", "parallelism", "podFailurePolicy", "podReplacementPolicy",
         "scheduling", "selector", "successPolicy", "suspend", "template", "ttlSecondsAfterFinished"],
     &[(&POD_TEMPLATE, "`template`"), (&POD_SPEC, "`template.spec`")],
 )
-.requiring(&["template"]);
+.requiring(&["template"])
+.of("JobSpec");
 pub(super) static CRON_JOB: Mapping = Mapping::new(
     &["concurrencyPolicy", "failedJobsHistoryLimit", "jobTemplate", "schedule", "startingDeadlineSeconds",
         "successfulJobsHistoryLimit", "suspend", "timeZone"],
     &[(&JOB_TEMPLATE, "`jobTemplate`"), (&JOB, "`jobTemplate.spec`"), (&POD_SPEC, "`jobTemplate.spec.template.spec`")],
 )
-.requiring(&["jobTemplate", "schedule"]);
+.requiring(&["jobTemplate", "schedule"])
+.of("CronJobSpec");
 pub(super) static JOB_TEMPLATE: Mapping = Mapping::new(
     &["metadata", "spec"],
     &[(&JOB, "its `spec`"), (&POD_SPEC, "`spec.template.spec`")],
 )
-.requiring(&["spec"]);
+.requiring(&["spec"])
+.of("JobTemplateSpec");
 pub(super) static POD_TEMPLATE: Mapping = Mapping::new(
     &["metadata", "spec"],
     &[(&LABELLED, "its `metadata`"), (&POD_SPEC, "its `spec`"), (&CONTAINER, "an item of `spec.containers`")],
 )
-.requiring(&["spec"]);
+.requiring(&["spec"])
+.of("PodTemplateSpec");
 pub(super) static POD_SPEC: Mapping = Mapping::new(
     &["activeDeadlineSeconds", "affinity", "automountServiceAccountToken", "containers", "dnsConfig", "dnsPolicy",
         "enableServiceLinks", "ephemeralContainers", "evictionResponders", "hostAliases", "hostIPC", "hostNetwork",
@@ -222,7 +256,8 @@ pub(super) static POD_SPEC: Mapping = Mapping::new(
     &[(&LABELLED, "`metadata`"), (&CONTAINER, "an item of `containers`"), (&LIFECYCLE, "`lifecycle` of a container"),
         (&AFFINITY, "`affinity`"), (&OF_WORKLOAD, MAKER)],
 )
-.requiring(&["containers"]);
+.requiring(&["containers"])
+.of("PodSpec");
 pub(super) static CONTAINER: Mapping = Mapping::new(
     &["args", "command", "env", "envFrom", "image", "imagePullPolicy", "lifecycle", "livenessProbe", "name", "ports",
         "readinessProbe", "resizePolicy", "resources", "restartPolicy", "restartPolicyRules", "securityContext",
@@ -233,99 +268,120 @@ pub(super) static CONTAINER: Mapping = Mapping::new(
         (&OF_UPDATES, MAKER),
         (&PROBE, "the probe that it is for")],
 )
-.requiring(&["image", "name"]);
+.requiring(&["image", "name"])
+.of("Container");
 pub(super) static RESOURCES: Mapping = Mapping::new(
     &["claims", "limits", "requests"],
     &[(&CONTAINER, "the container")],
-);
+)
+.of("ResourceRequirements");
 pub(super) static SECURITY_CONTEXT: Mapping = Mapping::new(
     &["allowPrivilegeEscalation", "appArmorProfile", "capabilities", "privileged", "procMount",
         "readOnlyRootFilesystem", "runAsGroup", "runAsNonRoot", "runAsUser", "seLinuxOptions", "seccompProfile",
         "windowsOptions"],
     &[(&CONTAINER, "the container"), (&POD_SECURITY_CONTEXT, "`securityContext` of the pod")],
-);
-pub(super) static CAPABILITIES: Mapping = Mapping::new(&["add", "drop"], &[]);
+)
+.of("SecurityContext");
+pub(super) static CAPABILITIES: Mapping = Mapping::new(&["add", "drop"], &[]).of("Capabilities");
 pub(super) static POD_SECURITY_CONTEXT: Mapping = Mapping::new(
     &["appArmorProfile", "fsGroup", "fsGroupChangePolicy", "runAsGroup", "runAsNonRoot", "runAsUser",
         "seLinuxChangePolicy", "seLinuxOptions", "seccompProfile", "supplementalGroups", "supplementalGroupsPolicy",
         "sysctls", "windowsOptions"],
     &[(&POD_SPEC, "`spec` of the pod"), (&SECURITY_CONTEXT, "`securityContext` of a container")],
-);
+)
+.of("PodSecurityContext");
 pub(super) static CONTAINER_PORT: Mapping = Mapping::new(
     &["containerPort", "hostIP", "hostPort", "name", "protocol"],
     &[(&CONTAINER, "the container")],
 )
-.requiring(&["containerPort"]);
+.requiring(&["containerPort"])
+.of("ContainerPort");
 pub(super) static ENV_VAR: Mapping = Mapping::new(
     &["name", "value", "valueFrom"],
     &[(&ENV_SOURCE, "`valueFrom`"), (&CONTAINER, "the container")],
 )
-.requiring(&["name"]);
+.requiring(&["name"])
+.of("EnvVar");
 pub(super) static ENV_SOURCE: Mapping = Mapping::new(
     &["configMapKeyRef", "fieldRef", "fileKeyRef", "resourceFieldRef", "secretKeyRef"],
     &[],
-);
+)
+.of("EnvVarSource");
 pub(super) static LIFECYCLE: Mapping = Mapping::new(
     &["postStart", "preStop", "stopSignal"],
     &[(&HANDLER, "`preStop`"), (&CONTAINER, "the container")],
-);
+)
+.of("Lifecycle");
 pub(super) static HANDLER: Mapping = Mapping::new(
     &["exec", "httpGet", "sleep", "tcpSocket"],
     &[(&EXEC, "`exec`"), (&HTTP_GET, "`httpGet`"), (&SLEEP, "`sleep`")],
-);
+)
+.of("LifecycleHandler");
 pub(super) static PROBE: Mapping = Mapping::new(
     &["exec", "failureThreshold", "grpc", "httpGet", "initialDelaySeconds", "periodSeconds", "successThreshold",
         "tcpSocket", "terminationGracePeriodSeconds", "timeoutSeconds"],
     &[(&EXEC, "`exec`"), (&HTTP_GET, "`httpGet`"), (&CONTAINER, "the container")],
-);
-pub(super) static EXEC: Mapping = Mapping::new(&["command"], &[(&PROBE, "the probe beside `exec`")]);
+)
+.of("Probe");
+pub(super) static EXEC: Mapping = Mapping::new(&["command"], &[(&PROBE, "the probe beside `exec`")]).of("ExecAction");
 pub(super) static HTTP_GET: Mapping = Mapping::new(
     &["host", "httpHeaders", "path", "port", "protocol", "scheme"],
     &[(&PROBE, "the probe beside `httpGet`")],
 )
-.requiring(&["port"]);
-pub(super) static HTTP_HEADER: Mapping = Mapping::new(&["name", "value"], &[]).requiring(&["name"]);
+.requiring(&["port"])
+.of("HTTPGetAction");
+pub(super) static HTTP_HEADER: Mapping = Mapping::new(&["name", "value"], &[]).requiring(&["name"]).of("HTTPHeader");
 pub(super) static TCP_SOCKET: Mapping = Mapping::new(&["host", "port"], &[(&PROBE, "the probe beside `tcpSocket`")])
     .without(&[("path", "only `httpGet` has it"), ("scheme", "only `httpGet` has it")])
-    .requiring(&["port"]);
+    .requiring(&["port"])
+    .of("TCPSocketAction");
 pub(super) static GRPC: Mapping = Mapping::new(&["mode", "port", "service"], &[(&PROBE, "the probe beside `grpc`")])
-    .requiring(&["port"]);
-pub(super) static SLEEP: Mapping = Mapping::new(&["seconds"], &[]);
+    .requiring(&["port"])
+    .of("GRPCAction");
+pub(super) static SLEEP: Mapping = Mapping::new(&["seconds"], &[]).of("SleepAction");
 pub(super) static AFFINITY: Mapping = Mapping::new(
     &["nodeAffinity", "podAffinity", "podAntiAffinity"],
     &[(&POD_SPEC, "`spec` of the pod")],
-);
+)
+.of("Affinity");
 pub(super) static NODE_AFFINITY: Mapping = Mapping::new(
     &["preferredDuringSchedulingIgnoredDuringExecution", "requiredDuringSchedulingIgnoredDuringExecution"],
     &[],
-);
+)
+.of("NodeAffinity");
 pub(super) static NODE_SELECTOR: Mapping = Mapping::new(
     &["nodeSelectorTerms"],
     &[(&NODE_TERM, "an item of `nodeSelectorTerms`")],
-);
-pub(super) static NODE_TERM: Mapping = Mapping::new(&["matchExpressions", "matchFields"], &[]);
+)
+.of("NodeSelector");
+pub(super) static NODE_TERM: Mapping = Mapping::new(&["matchExpressions", "matchFields"], &[]).of("NodeSelectorTerm");
 pub(super) static POD_AFFINITY: Mapping = Mapping::new(
     &["preferredDuringSchedulingIgnoredDuringExecution", "requiredDuringSchedulingIgnoredDuringExecution"],
     &[],
-);
+)
+.of("PodAffinity");
 pub(super) static POD_AFFINITY_TERM: Mapping = Mapping::new(
     &["labelSelector", "matchLabelKeys", "mismatchLabelKeys", "namespaceSelector", "namespaces", "topologyKey"],
     &[(&LABEL_SELECTOR, "`labelSelector`")],
 )
-.requiring(&["topologyKey"]);
-pub(super) static WEIGHTED_NODE_TERM: Mapping = Mapping::new(&["preference", "weight"], &[]);
+.requiring(&["topologyKey"])
+.of("PodAffinityTerm");
+pub(super) static WEIGHTED_NODE_TERM: Mapping = Mapping::new(&["preference", "weight"], &[])
+    .of("PreferredSchedulingTerm");
 pub(super) static WEIGHTED_TERM: Mapping = Mapping::new(
     &["podAffinityTerm", "weight"],
     &[(&POD_AFFINITY_TERM, "`podAffinityTerm`")],
-);
+)
+.of("WeightedPodAffinityTerm");
 pub(super) static SPREAD: Mapping = Mapping::new(
     &["labelSelector", "matchLabelKeys", "maxSkew", "minDomains", "nodeAffinityPolicy", "nodeTaintsPolicy",
         "topologyKey", "whenUnsatisfiable"],
     &[(&LABEL_SELECTOR, "`labelSelector`")],
 )
-.requiring(&["maxSkew", "topologyKey", "whenUnsatisfiable"]);
-pub(super) static READINESS_GATE: Mapping = Mapping::new(&["conditionType"], &[]);
-pub(super) static POD_OS: Mapping = Mapping::new(&["name"], &[]);
+.requiring(&["maxSkew", "topologyKey", "whenUnsatisfiable"])
+.of("TopologySpreadConstraint");
+pub(super) static READINESS_GATE: Mapping = Mapping::new(&["conditionType"], &[]).of("PodReadinessGate");
+pub(super) static POD_OS: Mapping = Mapping::new(&["name"], &[]).of("PodOS");
 pub(super) static VOLUME: Mapping = Mapping::new(
     &["awsElasticBlockStore", "azureDisk", "azureFile", "cephfs", "cinder", "configMap", "csi", "downwardAPI",
         "emptyDir", "ephemeral", "fc", "flexVolume", "flocker", "gcePersistentDisk", "gitRepo", "glusterfs",
@@ -333,17 +389,21 @@ pub(super) static VOLUME: Mapping = Mapping::new(
         "portworxVolume", "projected", "quobyte", "rbd", "scaleIO", "secret", "storageos", "vsphereVolume"],
     &[(&VOLUME_CLAIM, "`persistentVolumeClaim`")],
 )
-.requiring(&["name"]);
+.requiring(&["name"])
+.of("Volume");
 pub(super) static VOLUME_MOUNT: Mapping = Mapping::new(
-    &["mountPath", "mountPropagation", "name", "readOnly", "recursiveReadOnly", "subPath", "subPathExpr"],
+    &["bindMountOptions", "mountPath", "mountPropagation", "name", "readOnly", "recursiveReadOnly", "subPath", "subPathExpr"],
     &[(&CONTAINER, "the container")],
 )
-.requiring(&["mountPath", "name"]);
+.requiring(&["mountPath", "name"])
+.of("VolumeMount");
 /// What a pod names in its namespace, such as a Secret.
-pub(super) static LOCAL_REFERENCE: Mapping = Mapping::new(&["name"], &[]);
-pub(super) static TOLERATION: Mapping = Mapping::new(&["effect", "key", "operator", "tolerationSeconds", "value"], &[]);
-pub(super) static VOLUME_CLAIM: Mapping = Mapping::new(&["claimName", "readOnly"], &[]).requiring(&["claimName"]);
-pub(super) static EMPTY_DIR: Mapping = Mapping::new(&["medium", "mode", "sizeLimit"], &[]);
+pub(super) static LOCAL_REFERENCE: Mapping = Mapping::new(&["name"], &[]).of("LocalObjectReference");
+pub(super) static TOLERATION: Mapping = Mapping::new(&["effect", "key", "operator", "tolerationSeconds", "value"], &[])
+    .of("Toleration");
+pub(super) static VOLUME_CLAIM: Mapping = Mapping::new(&["claimName", "readOnly"], &[]).requiring(&["claimName"])
+    .of("PersistentVolumeClaimVolumeSource");
+pub(super) static EMPTY_DIR: Mapping = Mapping::new(&["medium", "mode", "sizeLimit"], &[]).of("EmptyDirVolumeSource");
 pub(super) static SERVICE: Mapping = Mapping::new(
     &["allocateLoadBalancerNodePorts", "clusterIP", "clusterIPs", "externalIPs", "externalName",
         "externalTrafficPolicy", "healthCheckNodePort", "internalTrafficPolicy", "ipFamilies", "ipFamily",
@@ -351,37 +411,47 @@ pub(super) static SERVICE: Mapping = Mapping::new(
         "publishNotReadyAddresses", "selector", "sessionAffinity", "sessionAffinityConfig", "topologyKeys",
         "trafficDistribution", "type"],
     &[(&SERVICE_PORT, "an item of `ports`")],
-);
+)
+.of("ServiceSpec");
 pub(super) static SERVICE_PORT: Mapping = Mapping::new(
     &["appProtocol", "name", "nodePort", "port", "protocol", "targetPort"],
     &[(&SERVICE, "`spec`")],
 )
-.requiring(&["port"]);
+.requiring(&["port"])
+.of("ServicePort");
 pub(super) static BUDGET: Mapping = Mapping::new(
     &["maxUnavailable", "minAvailable", "selector", "unhealthyPodEvictionPolicy"],
     &[(&LABEL_SELECTOR, "`selector`")],
 )
-.without(&[("replicas", ONLY_WORKLOADS), ("strategy", ONLY_WORKLOADS), ("template", ONLY_WORKLOADS)]);
+.without(&[("replicas", ONLY_WORKLOADS), ("strategy", ONLY_WORKLOADS), ("template", ONLY_WORKLOADS)])
+.of("PodDisruptionBudgetSpec");
 pub(super) static AUTOSCALER: Mapping = Mapping::new(
     &["behavior", "maxReplicas", "metrics", "minReplicas", "scaleTargetRef", "targetCPUUtilizationPercentage"],
     &[],
 )
-.requiring(&["maxReplicas", "scaleTargetRef"]);
+.requiring(&["maxReplicas", "scaleTargetRef"])
+.of("HorizontalPodAutoscalerSpec");
 pub(super) static SCALE_TARGET: Mapping = Mapping::new(&["apiVersion", "kind", "name"], &[(&AUTOSCALER, "`spec`")])
-    .requiring(&["kind", "name"]);
+    .requiring(&["kind", "name"])
+    .of("CrossVersionObjectReference");
 pub(super) static CLAIM: Mapping = Mapping::new(
     &["accessModes", "dataSource", "dataSourceRef", "resources", "selector", "storageClassName",
         "volumeAttributesClassName", "volumeMode", "volumeName"],
     &[],
 )
-.requiring(&["accessModes", "resources"]);
+.without(&[("volumeBindingMode", "only a StorageClass has it")])
+.requiring(&["accessModes", "resources"])
+.of("PersistentVolumeClaimSpec");
 pub(super) static INGRESS: Mapping = Mapping::new(
     &["backend", "defaultBackend", "ingressClassName", "rules", "tls"],
     &[],
-);
-pub(super) static INGRESS_RULE: Mapping = Mapping::new(&["host", "http"], &[]);
-pub(super) static INGRESS_HTTP: Mapping = Mapping::new(&["paths"], &[]);
-pub(super) static INGRESS_PATH: Mapping = Mapping::new(&["backend", "path", "pathType"], &[]);
-pub(super) static INGRESS_BACKEND: Mapping = Mapping::new(&["resource", "service", "serviceName", "servicePort"], &[]);
-pub(super) static INGRESS_SERVICE: Mapping = Mapping::new(&["name", "port"], &[]).requiring(&["name", "port"]);
-pub(super) static INGRESS_PORT: Mapping = Mapping::new(&["name", "number"], &[]);
+)
+.of("IngressSpec");
+pub(super) static INGRESS_RULE: Mapping = Mapping::new(&["host", "http"], &[]).of("IngressRule");
+pub(super) static INGRESS_HTTP: Mapping = Mapping::new(&["paths"], &[]).of("HTTPIngressRuleValue");
+pub(super) static INGRESS_PATH: Mapping = Mapping::new(&["backend", "path", "pathType"], &[]).of("HTTPIngressPath");
+pub(super) static INGRESS_BACKEND: Mapping = Mapping::new(&["resource", "service", "serviceName", "servicePort"], &[])
+    .of("IngressBackend");
+pub(super) static INGRESS_SERVICE: Mapping = Mapping::new(&["name", "port"], &[]).requiring(&["name", "port"])
+    .of("IngressServiceBackend");
+pub(super) static INGRESS_PORT: Mapping = Mapping::new(&["name", "number"], &[]).of("ServiceBackendPort");

@@ -50,7 +50,13 @@ fn of_service(cluster: &Cluster, service: Of<'_, Service>) -> Option<Finding> {
             .label("no `ports`")
             .help("add `ports`, or `clusterIP: None` if it is only there for the addresses of its pods"),
         ServiceRejection::NamelessPort(place) => {
-            refused(place, "it has several ports, and one has no name").label("no `name`").help(NAME)
+            let is_split = service.ports.iter().any(|it| it.port.is_absent());
+            let help = if is_split {
+                "write one dash for each port, and give each a `port` and a name of its own"
+            } else {
+                NAME
+            };
+            refused(place, "it has several ports, and one has no name").label("no `name`").help(help)
         }
         ServiceRejection::SamePortName(name) => {
             refused(name.span, &format!("two of its ports are called `{}`", name.value)).label("taken").help(NAME)
@@ -211,9 +217,6 @@ fn finding(cluster: &Cluster, workload: WorkloadRef<'_>, rejection: &Rejection<'
             let finding = Finding::at(volume.span, message).label("no volume of the pod");
             match near {
                 Some(near) => finding.help(format!("did you mean `{near}`?")),
-                None if cluster.has_stray_field(workload, "volumes") => {
-                    finding.help("move `volumes` to where `containers` is: where it stands, it does not count")
-                }
                 None if cluster.lacks_volume_as_others(workload, name) => finding
                     .help(format!("add `{name}` to `volumes`, unless a program does: the Pods beside it lack it, too"))
                     .severity(Severity::Info),
@@ -287,7 +290,14 @@ fn finding(cluster: &Cluster, workload: WorkloadRef<'_>, rejection: &Rejection<'
                 .help("add `restartPolicy: Never` to the pod's `spec`, or `OnFailure`")
         }
     };
-    finding.about(workload.subject())
+    let cause = cluster.dropped_cause(workload, rejection);
+    let mended = cause.map(|field| match field {
+        "volumes" if cluster.has_stray_field(workload, field) => {
+            "move `volumes` to where `containers` is: where it stands, it does not count".to_owned()
+        }
+        _ => format!("mend `{field}` first: it is misspelled or misplaced, and does not count"),
+    });
+    Finding { help: mended.or(finding.help), ..finding }.about(workload.subject())
 }
 
 fn misnamed(refused: &str, name: &Spanned<String>) -> Finding {

@@ -33,6 +33,7 @@ mod layers;
 mod layouts;
 mod live;
 mod mended;
+mod misspelled;
 mod model;
 mod overlay_help;
 mod pages;

@@ -165,9 +165,12 @@ fn placeholders_are_unknown_and_silent() {
 #[test]
 fn keys_that_resemble_a_field_are_misspelled() {
     check(&deployment("replcias: 2"), "?4:3 `spec` has no field `replcias` / write `replicas`");
-    check(&container("lifecycle: {prestop: {}}"), "?8:21 `lifecycle` has no field `prestop` / write `preStop`");
     check(
-        &container("readynessProbe: {}"),
+        &container("lifecycle: {prestop: {sleep: {seconds: 5}}}"),
+        "?8:21 `lifecycle` has no field `prestop` / write `preStop`",
+    );
+    check(
+        &container("readynessProbe: {grpc: {port: 80}}"),
         "?8:9 an item of `containers` has no field `readynessProbe` / write `readinessProbe`",
     );
     check(

@@ -78,6 +78,9 @@ impl Cluster<'_> {
         let is_of_copy =
             |why: &Uncounted<'_>| matches!(why, Uncounted::Label { wanted, .. } if wanted.contains(PRIMARY));
         found.retain(|it| !(is_of_copy(&it.why) && self.has_canary(workload.object, workload.object.name())));
+        // The selector is there, in the wrong place or by a wrong name.
+        let lacks_labels = |it: &Unspread<'_>| matches!(it.why, Uncounted::NoSelector | Uncounted::EmptySelector);
+        found.retain(|it| !(lacks_labels(it) && self.has_dropped_field(it.owner, &["labelSelector", "matchLabels"])));
         found
     }
 

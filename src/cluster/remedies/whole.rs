@@ -160,7 +160,7 @@ impl Cluster<'_> {
     /// Whether it harms that a field counts once it has its right name: more servers on the data of one, a hook that may tidy
     /// up data, a Job that cannot be changed any more.
     fn spells_harm(&self, repair: &Repair) -> bool {
-        let [Change::Replace { at, key, value: None }] = repair.changes.as_slice() else { return false };
+        let [Change::Replace { at, key, .. }] = repair.changes.as_slice() else { return false };
         let Some(workload) = self.workload_at(at.base) else { return false };
         let may_harm = match key.as_str() {
             _ if self.is_unchangeable(workload.subject()) && self.stalls_delivery(workload.subject()) => true,

@@ -2,10 +2,12 @@
 //!
 //! Source: kustomize `api/types/kustomization.go`.
 
+mod unknown;
+
+use self::unknown::Above;
 use super::read::Input;
 use crate::compose::value::{Entry, Node, Value};
 use crate::model::{Problem, ProblemKind};
-use crate::near;
 use crate::source::Span;
 
 /// The type of a field.
@@ -203,6 +205,16 @@ pub(crate) const AS_PATH: &str = "write `path: ";
 
 /// Removes what does not fit the format, and says so.
 pub(super) fn check<'s>(node: &mut Node<'s>, shape: &Shape, input: Input<'s>, problems: &mut Vec<Problem>) {
+    check_below(None, node, shape, input, problems);
+}
+
+fn check_below<'s>(
+    above: Above<'_>,
+    node: &mut Node<'s>,
+    shape: &Shape,
+    input: Input<'s>,
+    problems: &mut Vec<Problem>,
+) {
     if node.is_null() {
         return;
     }
@@ -222,17 +234,21 @@ pub(super) fn check<'s>(node: &mut Node<'s>, shape: &Shape, input: Input<'s>, pr
         (List(shape), Value::List(_)) => {
             if let Some(items) = node.items_mut() {
                 for item in items.iter_mut() {
-                    check(item, shape, input, problems);
+                    check_below(above, item, shape, input, problems);
                 }
                 items.retain(|item| !item.is_null());
             }
             return;
         }
         (Fields(fields), Value::Map(_)) => {
+            let mut before = None;
             for entry in node.entries_mut().into_iter().flatten() {
-                match fields.iter().find(|(name, _)| entry.key.eq_ignore_ascii_case(name)) {
-                    Some((_, shape)) => check(&mut entry.value, shape, input, problems),
-                    None => problems.push(unknown(entry, fields)),
+                if let Some((name, inner)) = fields.iter().find(|(name, _)| entry.key.eq_ignore_ascii_case(name)) {
+                    before = Some(*name);
+                    check_below(Some((shape, name)), &mut entry.value, inner, input, problems);
+                } else {
+                    let problem = refused(entry.key_place, format!("{UNKNOWN} `{}` here", entry.key));
+                    problems.push(help(problem, unknown::step(entry, shape, above, before)));
                 }
             }
             return;
@@ -263,47 +279,8 @@ pub(super) fn is_new(problem: &mut Problem) {
     problem.message += ", and `kustomize build` refuses it from version 5.4 on";
 }
 
-/// Keys whose loss would change what is built: each with a field of the mapping that it is written in, and the way on.
-const MISTAKEN: &[(&str, &str, &str)] = &[
-    ("image", "newName", "write `newName`, or `name` for the image that is replaced"),
-    ("labels", "labelSelector", "write `labelSelector: KEY=VALUE`"),
-    ("metadata", "labelSelector", "write `name` and `namespace` beside `kind`"),
-    ("newName", "images", "move it into its item of `images`"),
-    ("newTag", "images", "move it into its item of `images`"),
-    ("replicas", "count", "write `count`: without it there are 0"),
-    ("tag", "newTag", "write `newTag`"),
-    ("target", "patches", "move it into its item of `patches`"),
-    ("targetNamespace", "resources", "write `namespace`"),
-];
-
 fn knows(shape: &Shape, key: &str) -> bool {
     matches!(shape, Fields(fields) if fields.iter().any(|(name, _)| *name == key))
-}
-
-fn unknown(entry: &Entry<'_>, fields: &[(&str, Shape)]) -> Problem {
-    let problem = refused(entry.key_place, format!("{UNKNOWN} `{}` here", entry.key));
-    let has = |key: &str| fields.iter().any(|(name, _)| *name == key);
-    if &*entry.key == "apiVersion" && has("group") && has("version") {
-        let written = entry.value.scalar().map_or("", |text| text);
-        let step = match written.split_once('/') {
-            Some((group, version)) => format!("write `group: {group}` and `version: {version}`"),
-            None => format!("write `version: {written}`"),
-        };
-        return help(problem, step);
-    }
-    if let Some((_, _, step)) = MISTAKEN.iter().find(|(key, beside, _)| *key == &*entry.key && has(beside)) {
-        return help(problem, *step);
-    }
-    // With a mapping, nobody has meant a list of paths.
-    let may_be = |shape: &Shape| !matches!((shape, &entry.value.value), (List(Text), Value::Map(_)));
-    match near::nearest(&entry.key, fields.iter().filter(|(_, shape)| may_be(shape)).map(|(name, _)| *name)) {
-        Some(name) => help(problem, format!("write `{name}`")),
-        None if has("pairs") && entry.value.as_str().is_some() => {
-            help(problem, "move it under `pairs`, if it is a label")
-        }
-        None if has("target") && knows(&SELECTOR, &entry.key) => help(problem, "move it under `target`"),
-        None => help(problem, "remove it: `kustomize build` accepts no unknown field"),
-    }
 }
 
 fn wrong_type(node: &Node<'_>, wanted: &str, input: Input<'_>) -> Problem {

@@ -2,7 +2,10 @@
 
 use std::cell::LazyCell;
 
-use super::{At, DROPPED, Fields, REQUIRED, Reader, Schema, wording};
+use super::fit::Fit;
+use super::step::Unknown;
+use super::wording::Wording;
+use super::{At, DROPPED, Fields, REQUIRED, Reader, Schema, slips, wording};
 use crate::model::fields::{ACTIONS, CUSTOM, Mapping, around_strings};
 use crate::model::placeholder;
 use crate::model::read::{Problem, ProblemKind};
@@ -21,13 +24,25 @@ impl Reader {
         said: Said<'_>,
     ) -> Option<Fields<'_, 't>> {
         if at.node.value() != Value::Mapping {
-            self.wrong_collection(at, "a mapping");
+            match slips::keys_for_items(mapping, at.node).join(":` or `") {
+                keys if keys.is_empty() || self.schema == Schema::Custom || at.is_placeholder() => {
+                    self.wrong_collection(at, "a mapping");
+                }
+                keys => self.wrong(at, "a mapping", Wording::only(format!("write `{keys}:` above its items"))),
+            }
             return None;
         }
         let lost_label = LazyCell::new(|| behind_empty_selector(at.node));
         let mut misplaced: Vec<(String, Vec<(Entry<'_>, Advice)>)> = Vec::new();
-        for entry in at.node.entries().filter(|entry| !mapping.knows(entry.key)) {
-            let advice = match spelling::advice(entry.key, mapping, inner) {
+        let mut before = None;
+        for entry in at.node.entries() {
+            if mapping.knows(entry.key) {
+                before = Some(entry);
+                continue;
+            }
+            let advice =
+                slips::into_field(mapping, before, &entry).or_else(|| spelling::advice(entry.key, mapping, inner));
+            let advice = match advice {
                 Some(Advice::Move(place, _))
                     if below(at.node, &place).is_some_and(|it| it.get(entry.key).is_some()) =>
                 {
@@ -71,8 +86,10 @@ impl Reader {
                 several => {
                     let is_idle = several.iter().all(|(entry, advice)| advice.is_idle(mapping, entry.value));
                     let entries: Vec<Entry<'_>> = several.iter().map(|(entry, _)| *entry).collect();
-                    let quotes =
-                        wording::quotes(several.iter().flat_map(|(entry, _)| no_strings(entry.key, entry.value)));
+                    let quotes = wording::quotes(several.iter().flat_map(|(entry, advice)| match advice {
+                        Advice::Move(_, (home, name)) => Fit::of(entry, (home.api, name), None).unquoted,
+                        _ => Vec::new(),
+                    }));
                     let is_required = several.iter().any(|(_, advice)| is_missed(advice, mapping, at.node));
                     let loss = if is_required { (ProblemKind::MisspelledField, REQUIRED) } else { loss(is_idle) };
                     self.unknown(at, &entries, format!("move them to {place}{quotes}"), loss);
@@ -89,6 +106,7 @@ impl Reader {
             }
             _ => DROPPED.to_owned(),
         };
+        let is_missed = is_missed(advice, mapping, at.node);
         let (kind, loss) = match advice {
             Advice::Drop(_) => (ProblemKind::IdleField, ", and nothing is lost"),
             Advice::Write("targetPort")
@@ -96,29 +114,11 @@ impl Reader {
             {
                 loss(true)
             }
-            _ if is_missed(advice, mapping, at.node) => (ProblemKind::MisspelledField, REQUIRED),
+            _ if is_missed => (ProblemKind::MisspelledField, REQUIRED),
             _ => loss(advice.is_idle(mapping, entry.value) && !has_fields_beside(at.node, mapping, entry)),
         };
         let message = format!("{} has no field `{}`: {harm}{loss}", at.title(), entry.key);
-        let quotes = wording::quotes(advice.name().into_iter().flat_map(|name| no_strings(name, entry.value)));
-        let is_small = advice.name().is_some_and(|name| lacks_capital(name, entry.value));
-        let capital = if is_small { ", and its value as the API spells it, with a capital letter" } else { "" };
-        let shape = if let Advice::Write(name) = advice { other_shape(name, entry.value) } else { "" };
-        // Where it counts, the API server would refuse the object for these values.
-        let repair = advice
-            .repair(entry.key, entry.value, at.node.text_span())
-            .filter(|_| quotes.is_empty() && shape.is_empty() && !is_small);
-        let rival = advice.name().filter(|_| matches!(advice, Advice::Write(_))).and_then(|name| rival(at.node, name));
-        let only = rival.map_or(String::new(), |rival| {
-            format!(" in place of `{rival}`, or remove it: only one of the two may be there")
-        });
-        // A second one of a name would take the place of the first, and Kustomize refuses both.
-        let is_taken = matches!(advice, Advice::Write(name) if at.node.get(name).is_some());
-        let repair = repair.filter(|_| rival.is_none() && !is_taken);
-        let once = if is_taken { "; where the same file has that already, make one of the two" } else { "" };
-        let is_woken = advice.name().is_some_and(|name| spelling::does_work(name, entry.value));
-        let care = if is_woken { "; the hook has never run: make sure first that each pod is to do that" } else { "" };
-        let help = format!("{advice}{only}{shape}{quotes}{capital}{once}{care}");
+        let (help, repair) = Unknown { entry, mapping, around: at.node, is_missed }.step(advice);
         self.report(kind, entry.key_span, message, help, repair);
     }
 
@@ -180,28 +180,9 @@ fn behind_empty_selector(mapping: Node<'_>) -> Option<&str> {
     rest.nth(1).map(|entry| entry.key)
 }
 
-/// A field of a mapping beside which another one is refused.
-fn rival(mapping: Node<'_>, name: &str) -> Option<&'static str> {
-    const ONE_OF: [&[&str]; 3] = [ACTIONS, &["maxUnavailable", "minAvailable"], &["value", "valueFrom"]];
-    let fields = ONE_OF.iter().find(|fields| fields.contains(&name))?;
-    fields.iter().copied().find(|other| *other != name && mapping.get(other).is_some())
-}
-
 /// What is lost with a field that the API does not know.
 fn loss(is_idle: bool) -> (ProblemKind, &'static str) {
     if is_idle { (ProblemKind::IdleField, ", and the default is the same") } else { (ProblemKind::MisspelledField, "") }
-}
-
-/// The values of a field that have to be strings where it belongs, and are none.
-fn no_strings<'t>(name: &str, node: Node<'t>) -> Vec<Node<'t>> {
-    let values: Vec<Node<'t>> = match name {
-        "annotations" | "labels" | "matchLabels" | "nodeSelector" => node.entries().map(|entry| entry.value).collect(),
-        "env" => node.items().filter_map(|item| Some(item.get("value")?.value)).collect(),
-        "args" | "command" => node.items().collect(),
-        _ => Vec::new(),
-    };
-    let is_none = |value: &Node<'_>| matches!(value.value(), Value::Bool(_) | Value::Int(_) | Value::Float(_));
-    values.into_iter().filter(is_none).collect()
 }
 
 /// Whether the field that a key of a node was meant to be is required, and not written where it belongs.
@@ -247,49 +228,6 @@ fn is_of_pods(context: Node<'_>) -> bool {
     ["fsGroup", "fsGroupChangePolicy", "supplementalGroups", "sysctls"].iter().any(|name| context.get(name).is_some())
 }
 
-/// What else to do with a value that does not have the shape of the field that was meant; empty if it has.
-fn other_shape(name: &str, node: Node<'_>) -> &'static str {
-    const LISTS: &[&str] = &[
-        "accessModes",
-        "args",
-        "command",
-        "env",
-        "envFrom",
-        "hostAliases",
-        "hosts",
-        "imagePullSecrets",
-        "initContainers",
-        "matchExpressions",
-        "paths",
-        "ports",
-        "rules",
-        "tolerations",
-        "topologySpreadConstraints",
-        "volumeMounts",
-        "volumes",
-    ];
-    const MAPPINGS: &[&str] =
-        &["annotations", "labels", "limits", "matchLabels", "nodeSelector", "requests", "resources"];
-    let is_line = |item: Node<'_>| matches!(item.value(), Value::Str(text) if text.trim().contains(' '));
-    match node.value() {
-        Value::Sequence if name == "command" && node.items().next().is_some_and(is_line) => {
-            ", with one program and an item for each of its arguments"
-        }
-        Value::Sequence if MAPPINGS.contains(&name) => ", with `key: value` lines in place of the list",
-        Value::Sequence | Value::Null => "",
-        _ if LISTS.contains(&name) => ", and its value as a list",
-        _ => "",
-    }
-}
-
-/// Whether a field takes one of a few words, all of which begin with a capital letter, and a value does not.
-fn lacks_capital(name: &str, node: Node<'_>) -> bool {
-    const CHOICES: &[&str] =
-        &["effect", "operator", "pathType", "protocol", "scheme", "sessionAffinity", "type", "whenUnsatisfiable"];
-    (name.ends_with("Policy") || CHOICES.contains(&name))
-        && matches!(node.value(), Value::Str(text) if text.starts_with(|first: char| first.is_ascii_lowercase()))
-}
-
 /// Says of a field who has the same where it belongs, too, if anybody has.
 pub(in crate::model) type Said<'s> = &'s dyn Fn(&Entry<'_>) -> Option<&'static str>;
 
@@ -298,8 +236,11 @@ fn below<'t>(node: Node<'t>, place: &str) -> Option<Node<'t>> {
     place.trim_matches('`').split('.').try_fold(node, |node, part| Some(node.get(part)?.value))
 }
 
-/// Where a list or a mapping belongs that has become a key of a map of strings; `None` for what is none.
+/// Where a field belongs that has become a key of a map of strings; `None` for what is none.
 pub(super) fn stray(map: &str, entry: &Entry<'_>) -> Option<String> {
+    if matches!(entry.value.value(), Value::Bool(_) | Value::Int(_)) {
+        return slips::out_of_selector(map, entry).map(str::to_owned);
+    }
     let is_block =
         matches!(entry.value.value(), Value::Mapping | Value::Sequence) && !placeholder::is_braces(entry.value);
     match spelling::advice(entry.key, around_strings(map).filter(|_| is_block)?, None) {

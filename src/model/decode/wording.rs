@@ -37,8 +37,8 @@ pub(super) fn found(node: Node<'_>) -> String {
 /// What to write in place of a value, in words and, where there is one answer, as a value.
 pub(super) struct Wording {
     pub(super) help: String,
-    value: Option<Value>,
-    guessed: bool,
+    pub(super) value: Option<Value>,
+    pub(super) guessed: bool,
 }
 
 impl Wording {
