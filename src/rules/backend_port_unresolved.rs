@@ -8,6 +8,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         let LostPort { route, service, port, meant, lacks, is_heard } = &lost;
         let (asked, title) = (asked(&port.value), service.title());
         let tls = if lost.lacks_tls() { "; if that expects TLS, the controller has to speak it" } else { "" };
+        let is_apart = cluster.is_port_apart(&lost);
         let finding = Finding::at(
             port.place(),
             format!("clients of {} get errors in place of {title}, which has no port {asked}", route.title()),
@@ -19,6 +20,9 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
                 let names = if is_unnamed { "; of several ports each needs a `name`" } else { "" };
                 format!("give {title} the port {asked}, too: its pods declare that one, and none that it leads to{names}")
             }
+            (Some(number), _) if is_apart => format!(
+                "its pods have both: ask for port {number} if that one is meant, or else give {title} the port {asked}, too"
+            ),
             (Some(number), _) if route.object.api_version.value == "networking.k8s.io/v1" && matches!(port.value, PortRef::Name(_)) => {
                 format!("ask for port {number}, the one that {title} has for its pods: `port: {{number: {number}}}`{tls}")
             }
@@ -36,7 +40,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
                 None => format!("ask for one of the ports of {title}"),
             },
         })
-        .repair(repair(&lost))
+        .repair(repair(&lost).filter(|_| !is_apart))
         .because(service.ports.first().map_or_else(|| service.object.title(), |port| port.place.span), "what it has");
         out.push(finding.about(route.subject()));
     }

@@ -112,6 +112,14 @@ impl Cluster<'_> {
             && !containers().any(|container| service.body.ports.iter().any(|port| declares(container, port)))
     }
 
+    /// Whether the pods have the port that a route asks for beside those of their Service, so that it may be for something
+    /// else: an API beside a console.
+    pub fn is_port_apart(&self, LostPort { service, port, .. }: &LostPort<'_>) -> bool {
+        let containers = self.workloads_of_service(*service).flat_map(|workload| self.containers(workload));
+        let mut asked = containers.flat_map(|it| &it.container.ports).filter(|own| is_port(own, port));
+        asked.any(|own| service.ports.iter().all(|it| it.target_port().is_some_and(|target| !is_port(own, &target))))
+    }
+
     /// Whether nobody seems to ask for one of a Service's ports: all routes to the Service ask for others, which work,
     /// and no other client is in sight.
     pub fn is_left_over(&self, service: Of<'_, Service>, port: &ServicePort) -> bool {

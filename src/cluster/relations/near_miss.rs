@@ -1,5 +1,9 @@
 //! What a selector that matches nothing was probably meant to match.
 
+mod names;
+
+use self::names::{GENERIC, is_misspelled, is_other_way, is_slip_of_key, says_more};
+pub(super) use self::names::{is_slip_for, resembles, without_kind};
 use super::exposure::declares;
 use super::scope::agreement;
 use super::select::{Match, matches, meets};
@@ -64,7 +68,10 @@ impl Cluster<'_> {
                                 .zip(actual.as_deref())
                                 .is_some_and(|values| self.is_for_other_part(from, workload, values))
                 }
-                NearMiss::Namespace(_) | NearMiss::ObjectLabels(_) => true,
+                NearMiss::ObjectLabels(_) => {
+                    workload.is_long_running() || without_kind(from.name()) == workload.object.name()
+                }
+                NearMiss::Namespace(_) => true,
             }
         })
     }
@@ -107,7 +114,7 @@ impl Cluster<'_> {
                 && self.budgets_of(*workload).next().is_none()
         };
         let is_plain = budget.selector.as_ref().is_some_and(|selector| selector.expressions.is_empty());
-        let names = [name].into_iter().chain(name.strip_suffix("-pdb"));
+        let names = [name].into_iter().chain(["-pdb", "-budget"].iter().find_map(|kind| name.strip_suffix(kind)));
         names.flat_map(|name| self.workloads_named(name)).find(is_it).filter(|_| is_plain && !name.is_empty())
     }
 
@@ -121,7 +128,7 @@ impl Cluster<'_> {
             let workload = near.workload();
             let alone = workload.is_long_running() && !self.services_of(workload).any(|it| self.carries_traffic(it));
             match near {
-                NearMiss::ObjectLabels(_) => workload.is_long_running(),
+                NearMiss::ObjectLabels(_) => workload.is_long_running() && !self.is_helper_for(service, workload),
                 NearMiss::Namespace(_) => alone,
                 NearMiss::OneLabel { key, actual, named_by, .. } => {
                     let wanted = selector.labels.value(key).unwrap_or("");
@@ -155,6 +162,20 @@ impl Cluster<'_> {
                 }
             }
         })
+    }
+
+    /// Whether the pods of a workload are called as a helper of what a Service selects, `shop-migrate` of `shop`, and have
+    /// none of its ports.
+    fn is_helper_for(&self, service: Of<'_, Service>, workload: WorkloadRef<'_>) -> bool {
+        let is_more = |(key, wanted): (&str, &str)| {
+            let actual = self.template_of(workload).and_then(|pods| pods.labels.value(key));
+            let more =
+                actual.filter(|it| !resembles(wanted, it)).and_then(|it| it.strip_prefix(wanted)?.strip_prefix('-'));
+            NAMING.contains(&key) && more.is_some_and(|more| !service.object.name().contains(more))
+        };
+        service.object.name() != workload.object.name()
+            && service.selector.iter().flat_map(Selector::wanted).any(is_more)
+            && !service.ports.iter().any(|port| self.containers(workload).any(|it| declares(it, port)))
     }
 
     /// Whether a Service stands beside a workload, leads to its ports, and is called after it, as `shop-svc` is after
@@ -328,97 +349,6 @@ fn one_label<'c>(workload: WorkloadRef<'c>, labels: &Labels, selector: &'c Selec
 
 /// Annotations by which Cilium gives a Service the pods of other clusters, too.
 const OF_ALL_CLUSTERS: &[&str] = &["service.cilium.io/global", "io.cilium/global-service"];
-
-/// What names say beside what they name: `checkout-api` is `checkout`, and `jenkins-worker` is not `jenkins`.
-const GENERIC: &[&str] =
-    &["api", "app", "application", "deploy", "deployment", "main", "pod", "pods", "server", "service", "svc", "web"];
-
-/// Whether two values are probably meant to be one: a slip, or a generic word or a version more. Other numbers tell things
-/// apart.
-pub(super) fn resembles(a: &str, b: &str) -> bool {
-    const SHORTEST: usize = 5;
-    const FURTHEST: usize = 2;
-    let without_digits = |text: &str| text.chars().filter(|c| !c.is_ascii_digit()).collect::<String>();
-    let part = |long: &str, short: &str| {
-        let rest = long.strip_prefix(short).and_then(|rest| rest.strip_prefix('-'));
-        let is_version = |rest: &str| rest.trim_start_matches('v').bytes().all(|byte| byte.is_ascii_digit());
-        rest.is_some_and(is_version) || says_more(long, short)
-    };
-    let slip = a.len().min(b.len()) >= SHORTEST && strsim::osa_distance(a, b) <= FURTHEST && !are_siblings(a, b);
-    without_digits(a) != without_digits(b) && (slip || part(a, b) || part(b, a))
-}
-
-/// A name without a first or last word that only says of which kind its object is.
-pub(super) fn without_kind(name: &str) -> &str {
-    const KINDS: &[&str] = &["budget", "deploy", "deployment", "pdb", "service", "statefulset", "sts", "svc"];
-    let name = name.rsplit_once('-').filter(|(_, last)| KINDS.contains(last)).map_or(name, |(rest, _)| rest);
-    name.split_once('-').filter(|(first, _)| KINDS.contains(first)).map_or(name, |(_, rest)| rest)
-}
-
-/// Whether a Service is called as one more way to a workload: `shop-public`.
-fn is_other_way(service: &str, workload: &str) -> bool {
-    const WAYS: &[&str] = &["external", "internal", "lb", "nodeport", "public"];
-    service.rsplit_once('-').is_some_and(|(name, way)| name == workload && WAYS.contains(&way))
-}
-
-/// Whether an object asks for a short word with a slip in it, and is called after the word without.
-pub(super) fn is_slip_for(object: &Object, wanted: &str, actual: &str) -> bool {
-    is_short_slip(wanted, actual) && object.name().split('-').any(|word| word == actual)
-}
-
-/// Whether a short word is another one with two letters swapped, with one doubled, or in the plural. With any other letter
-/// it is another word: `cart` and `card`.
-fn is_short_slip(a: &str, b: &str) -> bool {
-    const SHORTEST: usize = 3;
-    let sorted = |word: &str| {
-        let mut letters: Vec<u8> = word.bytes().collect();
-        letters.sort_unstable();
-        letters
-    };
-    let (short, long) = if a.len() <= b.len() { (a, b) } else { (b, a) };
-    let same = short.bytes().zip(long.bytes()).take_while(|(short, long)| short == long).count();
-    let is_doubled = || same > 0 && long.as_bytes().get(same) == long.as_bytes().get(same - 1);
-    short.len() >= SHORTEST
-        && typing_mistakes(a, b) == 1
-        && if a.len() == b.len() {
-            sorted(a) == sorted(b)
-        } else {
-            is_doubled() || long.strip_suffix('s') == Some(short)
-        }
-}
-
-/// Whether two keys of labels differ in one letter. Numbers tell things apart.
-fn is_slip_of_key(a: &str, b: &str) -> bool {
-    typing_mistakes(a, b) == 1 && !are_siblings(a, b) && a.matches(char::is_numeric).eq(b.matches(char::is_numeric))
-}
-
-/// Whether two values differ in a word that is too short for so many mistakes: `shop-us` and `shop-eu`.
-fn are_siblings(a: &str, b: &str) -> bool {
-    let is_other = |(a, b): (&str, &str)| match a.len().max(b.len()) {
-        0..=2 => a != b && !a.chars().rev().eq(b.chars()),
-        3..=5 => strsim::osa_distance(a, b) > 1,
-        _ => false,
-    };
-    let words = a.split('-').count();
-    words > 1 && words == b.split('-').count() && a.split('-').zip(b.split('-')).any(is_other)
-}
-
-/// Whether a value has the words of another one, and a generic one more.
-fn says_more(long: &str, short: &str) -> bool {
-    let (long, short) = (long.split('-'), short.split('-'));
-    if long.clone().count() != short.clone().count() + 1 {
-        return false;
-    }
-    let same = long.clone().zip(short.clone()).take_while(|(long, short)| long == short).count();
-    let mut rest = long.skip(same);
-    rest.next().is_some_and(|more| GENERIC.contains(&more)) && rest.eq(short.skip(same))
-}
-
-/// Whether a value is another one with a slip of the pen, and no name of something else.
-fn is_misspelled(a: &str, b: &str) -> bool {
-    let part = |long: &str, short: &str| long.strip_prefix(short).is_some_and(|rest| rest.starts_with('-'));
-    resembles(a, b) && !part(a, b) && !part(b, a)
-}
 
 /// Labels that whole releases share: that they agree says nothing about the application.
 const SHARED: &[&str] = &[

@@ -67,7 +67,23 @@ pub fn are_at_odds(one: &str, other: &str) -> bool {
 
 /// Whether what asks for a port by one name may get along with a port of another one.
 pub fn may_stand_for(wanted: &str, own: &str) -> bool {
-    !are_at_odds(wanted, own) && !is_other_protocol(own) && (wanted.contains("grpc") || !own.contains("grpc"))
+    const SPECIAL: &[&str] = &["debug", "gossip", "grpc", "metrics", "native", "peer", "raft", "uwsgi", "webhook"];
+    let is_special = SPECIAL.iter().any(|word| own.contains(word) && !wanted.contains(word));
+    let is_slip = strsim::osa_distance(wanted, own) <= 1;
+    !are_at_odds(wanted, own) && (is_slip || !(is_special || is_other_protocol(own) || are_siblings(wanted, own)))
+}
+
+/// Whether two names have one protocol, and each says whom it is for: `http-public` and `http-admin`.
+fn are_siblings(one: &str, other: &str) -> bool {
+    const IDLE: &[&str] = &["app", "port", "server", "service", "svc", "tcp"];
+    let rest =
+        |name: &str| name.split('-').filter(|it| purpose(it).is_none() && !IDLE.contains(it)).collect::<String>();
+    let (ours, theirs) = (rest(one), rest(other));
+    purpose(one).is_some()
+        && purpose(one) == purpose(other)
+        && !ours.contains(&theirs)
+        && !theirs.contains(&ours)
+        && strsim::osa_distance(&ours, &theirs) > 2
 }
 
 /// Whether a port is called as one for those who look after a server, and not for its clients.
@@ -279,6 +295,8 @@ impl Cluster<'_> {
     /// Whether a port of the pods is for something else than what a Service asks for by a name: by what the two are called, or
     /// because another port leads there already: of the Service, or of one that does not open it to the outside.
     pub fn is_for_something_else(&self, service: Of<'_, Service>, name: &str, port: &ContainerPort) -> bool {
+        /// So many Services of one workload are asked: thousands may share a label.
+        const FEW: usize = 16;
         let own = port.name.known().map_or("", String::as_str);
         let protocol = port.protocol.known().map_or("TCP", String::as_str);
         let leads_there = |other: &ServicePort| {
@@ -289,7 +307,13 @@ impl Cluster<'_> {
             others.any(|it| !it.is_external() && !it.is_headless() && it.ports.iter().any(leads_there))
         };
         let is_of_store = || ["amqp", "mongo", "mysql", "postgres", "redis"].iter().any(|it| own.ends_with(it));
+        let has_both = |other: Of<'_, Service>| {
+            let asks = |it: &ServicePort| matches!(it.target.known(), Some(PortRef::Name(its)) if its == name);
+            other.ports.iter().any(asks) && other.ports.iter().any(leads_there)
+        };
         are_at_odds(name, own)
+            || are_siblings(name, own)
+            || self.workloads_of_service(service).take(1).flat_map(|it| self.services_of(it)).take(FEW).any(has_both)
             || name.contains("metrics") && is_of_store()
             || is_for_probes(own) && !is_for_probes(name)
             || is_for_keepers(own) && !is_for_keepers(name) && purpose(name) != purpose(own)
