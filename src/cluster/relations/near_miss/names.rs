@@ -92,3 +92,27 @@ pub(super) fn is_misspelled(a: &str, b: &str) -> bool {
     let part = |long: &str, short: &str| long.strip_prefix(short).is_some_and(|rest| rest.starts_with('-'));
     resembles(a, b) && !part(a, b) && !part(b, a)
 }
+
+#[cfg(test)]
+mod tests {
+    use super::{is_short_slip, resembles};
+
+    #[test]
+    fn slips_are_told_from_siblings() {
+        assert!(resembles("checkout", "chekcout"));
+        assert!(resembles("checkout-api", "checkout"));
+        assert!(resembles("shop-api-backend", "shop-backend"));
+        assert!(!resembles("shop-old-backend", "shop-backend"));
+        assert!(!resembles("jenkins", "jenkins-ci-worker"));
+        assert!(!resembles("storefront-admin", "storefront"));
+        assert!(!resembles("worker-1", "worker-2"));
+        assert!(!resembles("leader", "follower"));
+        assert!(!resembles("web", "db"));
+        for (one, other) in [("shop-us", "shop-eu"), ("redis-a", "redis-b"), ("db-east", "db-west")] {
+            assert!(!resembles(one, other), "{one}");
+        }
+        assert!(is_short_slip("cart", "carts") && is_short_slip("shopp", "shop") && is_short_slip("wbe", "web"));
+        assert!(!is_short_slip("cart", "card") && !is_short_slip("web", "webx") && !is_short_slip("db", "bd"));
+        assert!(resembles("orders-bd", "orders-db") && resembles("shop-apl", "shop-api"));
+    }
+}
