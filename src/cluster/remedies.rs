@@ -3,6 +3,7 @@
 mod budgets;
 pub(super) mod costly;
 mod delays;
+mod dropped;
 pub(super) mod evictions;
 mod exec;
 mod mended;
@@ -18,10 +19,9 @@ use std::time::Duration;
 use crate::cluster::platform::alone::is_manager;
 use crate::cluster::{Cluster, ContainerRef, Feature, Of, StrategyKind, WorkloadRef, whole_seconds};
 use crate::model::{
-    Action, Amount, Autoscaler, AutoscalerKind, Expression, Field, Operator, Problem, ProblemKind, Selector, Spanned,
-    Storage, WorkloadKind,
+    Action, Amount, Autoscaler, AutoscalerKind, Expression, Field, Operator, Selector, Spanned, Storage, WorkloadKind,
 };
-use crate::repair::{Applicability, Repair, Value};
+use crate::repair::{Repair, Value};
 use crate::source::Span;
 
 /// The field of the grace period.
@@ -100,34 +100,6 @@ impl Cluster<'_> {
             }
             Some(_) => None,
         }
-    }
-
-    fn misspelled_fields(&self) -> impl Iterator<Item = &Problem> {
-        let is_one = |problem: &Problem| matches!(problem.kind, ProblemKind::MisspelledField | ProblemKind::IdleField);
-        let all = || (0..).zip(&self.problems).filter(|(_, problem)| is_one(problem)).map(|(at, _)| at).collect();
-        self.misspelled.get_or_init(all).iter().filter_map(|at| self.problems.get(*at).copied())
-    }
-
-    /// Whether a workload has a field where the API does not know it.
-    pub fn has_stray_field(&self, workload: WorkloadRef<'_>, name: &str) -> bool {
-        self.has_stray_field_in(workload.object.span, name)
-    }
-
-    fn has_stray_field_in(&self, place: Span, name: &str) -> bool {
-        let name = format!("`{name}`");
-        let names = |message: &str| message.split_once("has no field ").is_some_and(|(_, all)| all.contains(&name));
-        self.misspelled_fields().any(|it| place.contains(it.span) && names(&it.message))
-    }
-
-    /// Whether there is any such field within a place.
-    pub(super) fn has_misspelled_field_in(&self, place: Span) -> bool {
-        self.misspelled_fields().any(|it| place.contains(it.span))
-    }
-
-    /// Whether a field of a container has to be mended by hand first: it may be the hook.
-    fn has_misplaced_field(&self, container: ContainerRef<'_>) -> bool {
-        let is_by_hand = |it: &Problem| it.repair.as_ref().is_none_or(|it| it.applicability == Applicability::Shown);
-        self.misspelled_fields().any(|problem| is_by_hand(problem) && container.span.contains(problem.span))
     }
 
     /// The kubelet's own sleep in place of a hook that cannot run, by the name of its handler.

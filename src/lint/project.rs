@@ -2,6 +2,7 @@
 
 mod added;
 mod company;
+mod consequences;
 mod copies;
 mod disclaimed;
 pub(super) mod ended;

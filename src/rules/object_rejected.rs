@@ -290,14 +290,14 @@ fn finding(cluster: &Cluster, workload: WorkloadRef<'_>, rejection: &Rejection<'
                 .help("add `restartPolicy: Never` to the pod's `spec`, or `OnFailure`")
         }
     };
-    let cause = cluster.dropped_cause(workload, rejection);
-    let mended = cause.map(|field| match field {
+    let finding = finding.about(workload.subject());
+    let Some((field, place)) = cluster.dropped_cause(workload, rejection) else { return finding };
+    finding.because(place, "does not count").help(match field {
         "volumes" if cluster.has_stray_field(workload, field) => {
             "move `volumes` to where `containers` is: where it stands, it does not count".to_owned()
         }
         _ => format!("mend `{field}` first: it is misspelled or misplaced, and does not count"),
-    });
-    Finding { help: mended.or(finding.help), ..finding }.about(workload.subject())
+    })
 }
 
 fn misnamed(refused: &str, name: &Spanned<String>) -> Finding {

@@ -1,9 +1,11 @@
-//! `fixtures/misspelled.yaml`: a key gets another name only where that is meant, and where its value fits.
+//! `fixtures/misspelled.yaml`: a key gets another name only where that is meant, and where its value fits. What follows
+//! from a key that does not count is told with it.
 
 use std::collections::BTreeMap;
 
 use lameduck::Config;
-use lameduck::finding::Applicability;
+use lameduck::finding::{Applicability, Severity};
+use lameduck::report::Diagnostic;
 use serde::Deserialize;
 use serde_json::{Map, Value, json};
 
@@ -43,4 +45,112 @@ fn a_key_is_renamed_where_it_is_meant_and_its_value_fits() {
         }
     }
     assert!(faults.is_empty(), "{faults}");
+}
+
+const TILL: &str = "\
+apiVersion: apps/v1
+kind: Deployment
+metadata: {name: till}
+spec:
+  replicas: 2
+  selector: {matchLabels: {app: till}}
+  template:
+    metadata: {labels: {app: till}}
+    spec:
+      terminationGracePeriodSeconds: 60
+      volumes: [{name: cache, emptyDir: {}}]
+      containers:
+        - name: till
+          image: registry.tide.net/till:1
+          ports: [{containerPort: 80}]
+          volumeMounts: [{name: cache, mountPath: /cache}]
+          readinessProbe: {tcpSocket: {port: 80}}
+          lifecycle: {preStop: {exec: {command: [sleep, '40']}}}
+---
+apiVersion: v1
+kind: Service
+metadata: {name: till}
+spec: {selector: {app: till}, ports: [{port: 80}]}
+---
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata: {name: till}
+spec: {maxUnavailable: 1, selector: {matchLabels: {app: till}}}
+";
+
+fn findings(text: String, config: &Config) -> Vec<Diagnostic> {
+    grave(&[("till.yaml".to_owned(), text)], config)
+}
+
+/// The errors and warnings.
+fn grave(files: &[(String, String)], config: &Config) -> Vec<Diagnostic> {
+    lint(files, config).diagnostics.into_iter().filter(|it| it.severity > Severity::Info).collect()
+}
+
+#[test]
+fn one_misspelled_key_is_one_finding_which_tells_what_follows() {
+    assert!(findings(TILL.to_owned(), &Config::default()).is_empty());
+    for (right, wrong, follows) in [
+        ("readinessProbe", "readynessProbe", "missing-readiness-probe"),
+        ("preStop", "prestop", "missing-prestop-delay"),
+        ("lifecycle", "lifeCycle", "missing-prestop-delay"),
+        ("terminationGracePeriodSeconds", "terminationGracePeriod", "prestop-exceeds-grace-period"),
+        ("maxUnavailable", "maxUnavaliable", "pdb-no-budget"),
+        ("1, selector: {matchLabels", "1, selector: {matchLabel", "pdb-selects-all"),
+        ("1, selector", "1, selecter", "pdb-selects-nothing"),
+        ("{labels", "{lables", "object-rejected"),
+        ("volumes", "volume", "object-rejected"),
+    ] {
+        let text = TILL.replace(right, wrong);
+        let without = Config { ignore: vec![RULE.to_owned()], ..Config::default() };
+        let [alone] = &findings(text.clone(), &without)[..] else { panic!("{wrong}: not one consequence") };
+        let [one] = &findings(text, &Config::default())[..] else { panic!("{wrong}: not one finding") };
+        assert_eq!((one.rule.id, alone.rule.id), (RULE, follows), "{wrong}");
+        assert!(one.finding.related.iter().any(|it| it.message.ends_with(&alone.finding.message)), "{wrong}");
+    }
+}
+
+#[test]
+fn a_misspelled_key_stands_for_nothing_that_it_would_not_mend() {
+    let short = TILL.replace("Seconds: 60", "Seconds: 30");
+    let second = "        - {name: page, image: 'registry.tide.net/page:1', readynessProbe: {tcpSocket: {port: 81}}}\n";
+    let without_probe = TILL.replace("          readinessProbe: {tcpSocket: {port: 80}}\n", "");
+    for (text, stays) in [
+        (short.replace("Seconds: 30", "Second: 30"), "prestop-exceeds-grace-period"),
+        (
+            short.replace("          ports:", "          terminationGracePeriodSeconds: 30\n          ports:"),
+            "prestop-exceeds-grace-period",
+        ),
+        (short.replace("readinessProbe", "readynessProbe"), "prestop-exceeds-grace-period"),
+        (without_probe.replacen("---\n", &format!("{second}---\n"), 1), "missing-readiness-probe"),
+    ] {
+        let all = lint(&[("till.yaml".to_owned(), text.clone())], &Config::default()).diagnostics;
+        assert!(all.iter().any(|it| it.rule.id == RULE), "{text}");
+        assert!(all.iter().any(|it| it.rule.id == stays && it.severity > Severity::Info), "{text}");
+    }
+}
+
+#[test]
+fn a_dropped_key_is_an_error_where_one_follows_from_it() {
+    let order = "apiVersion: kustomize.toolkit.fluxcd.io/v1\nkind: Kustomization\nmetadata: {name: till}\n\
+                 spec: {path: ./till, sourceRef: {kind: GitRepository, name: flux-system}}\n";
+    for (right, wrong, severity) in [
+        ("readinessProbe", "readynessProbe", Severity::Warning),
+        ("maxUnavailable", "maxUnavaliable", Severity::Error),
+        ("{labels", "{lables", Severity::Error),
+    ] {
+        let files =
+            [("order.yaml".to_owned(), order.to_owned()), ("till/till.yaml".to_owned(), TILL.replace(right, wrong))];
+        let [one] = &grave(&files, &Config::default())[..] else { panic!("{wrong}: not one finding") };
+        assert_eq!((one.rule.id, one.severity), (RULE, severity), "{wrong}");
+    }
+}
+
+#[test]
+fn what_follows_from_a_key_leads_back_to_it() {
+    let report = lint(&[("till.yaml".to_owned(), TILL.replace("preStop", "prestop"))], &Config::default());
+    let [follows, cause] = &report.diagnostics[..] else { panic!("not two findings") };
+    assert_eq!((follows.rule.id, follows.severity), ("missing-prestop-delay", Severity::Info));
+    assert!(follows.finding.help.as_ref().is_some_and(|help| help.starts_with("mend the field")));
+    assert!(follows.finding.related.iter().any(|label| label.span == cause.finding.span));
 }

@@ -1,9 +1,9 @@
 //! What else happens when something begins to count that was dropped or refused so far.
 
 use crate::cluster::relations::exposure::declares;
-use crate::cluster::{Cluster, Of, Rejection, WorkloadRef};
+use crate::cluster::{Cluster, Of, WorkloadRef};
 use crate::finding::Finding;
-use crate::model::{Autoscaler, Body, Budget, Object};
+use crate::model::{Autoscaler, Body, Object};
 use crate::repair::{Change, Repair};
 use crate::source::Span;
 
@@ -77,41 +77,6 @@ impl Cluster<'_> {
         port.is_some_and(|port| containers.any(|container| declares(container, port)))
     }
 
-    /// Whether a budget has its amount in a field that does not count.
-    pub fn has_misspelled_amount(&self, budget: Of<'_, Budget>) -> bool {
-        self.meant_fields(budget.object.span).any(|it| matches!(it, "maxUnavailable" | "minAvailable"))
-    }
-
-    /// Whether a workload has its number of pods in one.
-    pub fn has_misspelled_replicas(&self, workload: WorkloadRef<'_>) -> bool {
-        workload.replicas.is_absent() && self.meant_fields(workload.object.span).any(|it| it == "replicas")
-    }
-
-    fn meant_fields(&self, place: Span) -> impl Iterator<Item = &str> {
-        let own = self.misspelled_fields().filter(move |problem| place.contains(problem.span));
-        own.filter_map(|problem| woken_field(problem.repair.as_ref()?))
-    }
-
-    /// Whether one of some fields is written within a place and does not count, for its name or for where it stands.
-    pub(in crate::cluster) fn has_dropped_field(&self, place: Span, names: &[&str]) -> bool {
-        self.meant_fields(place).any(|it| names.contains(&it))
-            || names.iter().any(|name| self.has_stray_field_in(place, name))
-    }
-
-    /// The field that has what a workload is refused for lacking, and does not count.
-    pub fn dropped_cause(&self, workload: WorkloadRef<'_>, rejection: &Rejection<'_>) -> Option<&'static str> {
-        let whole = workload.object.span;
-        let (place, names): (Span, &[&str]) = match rejection {
-            Rejection::NoVolume(..) => (whole, &["volumes", "volumeClaimTemplates"]),
-            Rejection::NoImage(container, _) => (container.span, &["image"]),
-            Rejection::NoRestartPolicy(_) => (whole, &["restartPolicy"]),
-            Rejection::NoSelector(..) => (whole, &["selector", "matchLabels"]),
-            Rejection::OtherSelector(_, labels) if labels.entries.is_empty() => (whole, &["metadata", "labels"]),
-            _ => return None,
-        };
-        names.iter().copied().find(|name| self.has_dropped_field(place, &[name]))
-    }
-
     /// The same as [`Self::minding_the_field`] for a value for which an autoscaler is refused.
     pub fn minding_the_autoscaler(&self, mut finding: Finding) -> Finding {
         let Some(whole @ Of { id, object, .. }) = self.object_at(finding.span) else { return finding };
@@ -161,7 +126,7 @@ impl Cluster<'_> {
 }
 
 /// The field that counts after a repair, by its new name or in its new place.
-fn woken_field(repair: &Repair) -> Option<&str> {
+pub(super) fn woken_field(repair: &Repair) -> Option<&str> {
     repair.changes.iter().find_map(|change| match change {
         Change::Replace { key, .. } => Some(key.as_str()),
         Change::Move { to, .. } => to.path.last().map(String::as_str),

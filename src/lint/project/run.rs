@@ -1,7 +1,7 @@
 //! Running the rules over one index, and weighing what they find.
 
 use super::weigh::{self, Elsewhere};
-use super::{Found, Listener, Step, added, outdated, silence};
+use super::{Found, Listener, Step, added, consequences, outdated, silence};
 use crate::cluster::Cluster;
 use crate::config::Config;
 use crate::join::{Join, by_parts};
@@ -41,6 +41,7 @@ pub(in crate::lint) fn run(
     // Rules differ much in how long they take.
     let mut findings = by_parts(join, rules, 4, &find);
     silence::replaced(&mut findings);
+    consequences::settle(cluster, &mut findings);
     if !config.names_version {
         outdated::settle(cluster, &mut findings);
     }

@@ -65,8 +65,7 @@ fn drop_it(finding: &mut Finding, how: &str) {
     }
     // Nothing is lost with what is only to be removed.
     let is_lost = !finding.help.as_deref().is_some_and(|help| help.starts_with("remove")) && !is_beside(finding);
-    let most = if is_lost { Severity::Warning } else { Severity::Info };
-    finding.severity = Some(finding.severity.map_or(most, |severity| severity.min(most)));
+    finding.severity = finding.severity.or(Some(if is_lost { Severity::Warning } else { Severity::Info }));
     finding.message = format!("{what}{how}{then}");
     mind_what_runs(finding);
 }

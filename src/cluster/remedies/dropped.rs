@@ -1,0 +1,97 @@
+//! Fields that are written and do not count, for their names or for where they stand.
+
+use super::woken::woken_field;
+use crate::cluster::{Cluster, ContainerRef, Of, Rejection, WorkloadRef};
+use crate::finding::Subject;
+use crate::model::{Budget, Problem, ProblemKind};
+use crate::repair::Applicability;
+use crate::source::Span;
+
+impl Cluster<'_> {
+    /// Where an object, or a container of it, has one of some fields that it lacks so far.
+    pub(crate) fn dropped_field(&self, subject: Subject, names: &[&str]) -> Option<Span> {
+        let id = subject.object()?;
+        let whole = self.object(id)?.span;
+        let is_of_another = |place: Span| {
+            let Some(pod) = self.workload(id).and_then(|it| self.template_of(it)) else { return false };
+            let Some(own) = self.container_name(subject) else { return false };
+            let mut all = pod.spec.containers.iter().chain(&pod.spec.init_containers);
+            all.any(|it| it.name() != own && it.span.contains(place))
+        };
+        // What is only to be removed is written where it belongs, too.
+        let is_moved = |it: &Problem| it.help.as_deref().is_some_and(|help| help.starts_with("move "));
+        let lost = self.misspelled_fields().filter(|it| it.kind == ProblemKind::MisspelledField);
+        lost.filter(|it| whole.contains(it.span) && !is_of_another(it.span))
+            .find(|it| names.iter().any(|name| means(it, name) || is_moved(it) && is_about(it, name)))
+            .map(|it| it.span)
+    }
+
+    /// The field that has what a workload is refused for lacking, and where it is.
+    pub fn dropped_cause(&self, workload: WorkloadRef<'_>, rejection: &Rejection<'_>) -> Option<(&'static str, Span)> {
+        let whole = workload.object.span;
+        let (place, names): (Span, &[&str]) = match rejection {
+            Rejection::NoVolume(..) => (whole, &["volumes", "volumeClaimTemplates"]),
+            Rejection::NoImage(container, _) => (container.span, &["image"]),
+            Rejection::NoRestartPolicy(_) => (whole, &["restartPolicy"]),
+            Rejection::NoSelector(..) => (whole, &["selector", "matchLabels"]),
+            Rejection::OtherSelector(_, labels) if labels.entries.is_empty() => (whole, &["metadata", "labels"]),
+            _ => return None,
+        };
+        names.iter().find_map(|name| Some((*name, self.dropped_within(place, name)?)))
+    }
+
+    /// Whether one of some fields is written within a place and does not count.
+    pub(in crate::cluster) fn has_dropped_field(&self, place: Span, names: &[&str]) -> bool {
+        names.iter().any(|name| self.dropped_within(place, name).is_some())
+    }
+
+    fn dropped_within(&self, place: Span, name: &str) -> Option<Span> {
+        self.misspelled_within(place).find(|it| means(it, name) || is_about(it, name)).map(|it| it.span)
+    }
+
+    /// Whether a budget has its amount in a field that does not count.
+    pub fn has_misspelled_amount(&self, budget: Of<'_, Budget>) -> bool {
+        self.misspelled_within(budget.object.span).any(|it| means(it, "maxUnavailable") || means(it, "minAvailable"))
+    }
+
+    /// Whether a workload has its number of pods in one.
+    pub fn has_misspelled_replicas(&self, workload: WorkloadRef<'_>) -> bool {
+        workload.replicas.is_absent() && self.misspelled_within(workload.object.span).any(|it| means(it, "replicas"))
+    }
+
+    /// Whether a workload has a field where the API does not know it.
+    pub fn has_stray_field(&self, workload: WorkloadRef<'_>, name: &str) -> bool {
+        self.misspelled_within(workload.object.span).any(|it| is_about(it, name))
+    }
+
+    /// Whether there is any such field within a place.
+    pub(in crate::cluster) fn has_misspelled_field_in(&self, place: Span) -> bool {
+        self.misspelled_within(place).next().is_some()
+    }
+
+    /// Whether a field of a container has to be mended by hand first: it may be the hook.
+    pub(super) fn has_misplaced_field(&self, container: ContainerRef<'_>) -> bool {
+        let is_by_hand = |it: &Problem| it.repair.as_ref().is_none_or(|it| it.applicability == Applicability::Shown);
+        self.misspelled_within(container.span).any(is_by_hand)
+    }
+
+    fn misspelled_within(&self, place: Span) -> impl Iterator<Item = &Problem> {
+        self.misspelled_fields().filter(move |problem| place.contains(problem.span))
+    }
+
+    pub(super) fn misspelled_fields(&self) -> impl Iterator<Item = &Problem> {
+        let is_one = |problem: &Problem| matches!(problem.kind, ProblemKind::MisspelledField | ProblemKind::IdleField);
+        let all = || (0..).zip(&self.problems).filter(|(_, problem)| is_one(problem)).map(|(at, _)| at).collect();
+        self.misspelled.get_or_init(all).iter().filter_map(|at| self.problems.get(*at).copied())
+    }
+}
+
+/// Whether a field counts once a problem is mended.
+fn means(problem: &Problem, name: &str) -> bool {
+    problem.repair.as_ref().and_then(woken_field) == Some(name)
+}
+
+/// Whether a problem is about a key of this name.
+fn is_about(problem: &Problem, name: &str) -> bool {
+    problem.message.split_once("has no field ").is_some_and(|(_, all)| all.contains(&format!("`{name}`")))
+}
