@@ -54,7 +54,12 @@ pub(super) fn locate<'f>(
 
 pub(super) fn object_at(file: &File, span: Span) -> Option<&Object> {
     let before = file.objects.partition_point(|object| object.span.start <= span.start);
-    file.objects.get(..before)?.iter().rev().find(|object| object.span.contains(span))
+    // What a broken document is called is a guess, and baselines know its error without a name.
+    let is_broken = |object: &Object| {
+        object.api_version.is_empty()
+            && file.problems.iter().any(|it| it.kind == ProblemKind::Syntax && object.span.contains(it.span))
+    };
+    file.objects.get(..before)?.iter().rev().find(|object| object.span.contains(span)).filter(|it| !is_broken(it))
 }
 
 fn container_at(object: &Object, place: Span) -> Option<String> {

@@ -1,5 +1,5 @@
 use crate::cluster::{Cluster, Floor, WorkloadRef};
-use crate::finding::Finding;
+use crate::finding::{Finding, Severity};
 use crate::words::{all_pods, count};
 
 pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
@@ -39,6 +39,6 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         if let Some(exposure) = exposure {
             finding = finding.because(exposure.service.object.title(), "clients reach it here");
         }
-        out.push(finding);
+        out.push(if cluster.has_budget_maker() { finding.severity(Severity::Info) } else { finding });
     }
 }

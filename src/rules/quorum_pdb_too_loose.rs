@@ -10,7 +10,8 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         let stray = cluster.stray_budget_of(workload).is_some() || cluster.may_be_guarded_later(workload);
         if cluster.certainly_without_budget(workload) && !cluster.is_written_by_program(workload) && !stray {
             let (help, repair) = cluster.guard(workload);
-            out.push(without_budget(workload, quorum).help(help).repair(repair));
+            let severity = if cluster.has_budget_maker() { Severity::Info } else { Severity::Warning };
+            out.push(without_budget(workload, quorum).help(help).repair(repair).severity(severity));
         }
         for budget in cluster.budgets_of(workload) {
             let (field, amount) = match budget.limit() {
@@ -62,6 +63,5 @@ fn without_budget(workload: WorkloadRef<'_>, quorum: Quorum) -> Finding {
         ),
     )
     .label(format!("{} have to stay", count(quorum.members - quorum.tolerates, "member")))
-    .severity(Severity::Warning)
     .about(workload.subject())
 }

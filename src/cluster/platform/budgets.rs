@@ -7,6 +7,11 @@ use crate::cluster::{Cluster, Distance, WorkloadRef};
 const KINDS: &[&str] = &["PodUnavailableBudget", "ZoneAwarePodDisruptionBudget"];
 
 impl Cluster<'_> {
+    /// Whether a policy of the project makes budgets. For which pods is not read.
+    pub fn has_budget_maker(&self) -> bool {
+        self.owner.budget_maker.is_some()
+    }
+
     /// Whether one of another kind is near a workload. Which pods it selects is not read.
     pub(in crate::cluster) fn may_have_other_budget(&self, workload: WorkloadRef<'_>) -> bool {
         let all = self.other_budgets.get_or_init(|| {

@@ -105,7 +105,7 @@ impl Cluster<'_> {
             let moved = moved.find(|workload| is_target(workload.object));
             return moved.map(|workload| MissedTarget::Namespace(*workload));
         }
-        if near.iter().any(|workload| workload.object.metadata.name.is_unknown()) {
+        if near.iter().any(|workload| workload.object.metadata.name.known().is_none()) {
             return None;
         }
         let in_file: Vec<_> = near.iter().filter(is_in_file).collect();

@@ -94,10 +94,16 @@ impl Cluster<'_> {
         let strays = self.stray_budgets.get_or_init(|| {
             let budgets = self.linked(&self.all.others, budget);
             let strays = budgets.filter(|budget| !budget.object.metadata.owned && self.guards_nothing(*budget));
-            let meant = strays.filter_map(|budget| {
-                let selector = budget.body.selector.as_ref().filter(|selector| !selector.is_empty())?;
-                let near = self.near_miss(budget.object, selector).map(|near| near.workload());
-                Some((near.or_else(|| self.namesake_of(budget))?.id, budget.id))
+            let meant = strays.flat_map(|budget| {
+                let meant: Vec<WorkloadRef<'_>> = match &budget.body.selector {
+                    Some(selector) if selector.is_empty() => Vec::new(),
+                    Some(selector) => {
+                        let near = self.near_miss(budget.object, selector).map(|near| near.workload());
+                        near.or_else(|| self.namesake_of(budget)).into_iter().collect()
+                    }
+                    None => self.namesakes_of(budget).collect(),
+                };
+                meant.into_iter().map(move |workload| (workload.id, budget.id))
             });
             meant.collect()
         });
@@ -107,15 +113,18 @@ impl Cluster<'_> {
 
     /// The workload near a budget that the budget is called after, if no other one guards it.
     pub fn namesake_of<'c>(&'c self, budget: Of<'c, Budget>) -> Option<WorkloadRef<'c>> {
+        let is_plain = budget.selector.as_ref().is_some_and(|selector| selector.expressions.is_empty());
+        self.namesakes_of(budget).next().filter(|_| is_plain)
+    }
+
+    fn namesakes_of<'c>(&'c self, budget: Of<'c, Budget>) -> impl Iterator<Item = WorkloadRef<'c>> {
         let name = budget.object.name();
-        let is_it = |workload: &WorkloadRef<'_>| {
+        let names = [name].into_iter().chain(["-pdb", "-budget"].iter().find_map(|kind| name.strip_suffix(kind)));
+        names.filter(|name| !name.is_empty()).flat_map(|name| self.workloads_named(name)).filter(move |workload| {
             self.distance(workload.object, budget.object) <= Distance::Near
                 && self.share_namespace(workload.object, budget.object)
                 && self.budgets_of(*workload).next().is_none()
-        };
-        let is_plain = budget.selector.as_ref().is_some_and(|selector| selector.expressions.is_empty());
-        let names = [name].into_iter().chain(["-pdb", "-budget"].iter().find_map(|kind| name.strip_suffix(kind)));
-        names.flat_map(|name| self.workloads_named(name)).find(is_it).filter(|_| is_plain && !name.is_empty())
+        })
     }
 
     /// The workload that a Service was probably meant for. Parts of one application share most labels, and copies of it

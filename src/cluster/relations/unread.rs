@@ -8,7 +8,7 @@ use super::select::{Match, matches};
 use crate::cluster::platform::flagger::PRIMARY;
 use crate::cluster::platform::run_time::may_come_later;
 use crate::cluster::{Cluster, Distance, NearMiss, WorkloadRef};
-use crate::model::{Object, Selector};
+use crate::model::{AutoscalerKind, Object, Selector};
 use crate::source::Span;
 
 /// Kinds that make pods.
@@ -118,16 +118,18 @@ impl Cluster<'_> {
         })
     }
 
-    /// Whether an autoscaler in a workload's folder may be for it, of which nobody can tell yet: it is a template, or one of the
-    /// two names is still to be filled in.
+    /// Whether an autoscaler in a workload's folder may be for it, of which nobody can tell yet: it is a template or broken,
+    /// or one of the two names is missing or still to be filled in.
     pub(in crate::cluster) fn may_be_scaled_later(&self, workload: WorkloadRef<'_>) -> bool {
         const SCALERS: &[&str] = &["HorizontalPodAutoscaler", "ScaledObject"];
         let all = self.scaled_later.get_or_init(|| {
             let unread = self.relations.unread.iter().filter_map(|&id| self.object(id));
             let unread = unread.filter(|it| SCALERS.contains(&it.kind.as_str())).map(|it| (it, true));
             let idle = self.all_autoscalers().filter(|it| self.workload_of_autoscaler(*it).is_none());
-            let idle = idle.filter_map(|it| {
-                Some((it.object, it.body.target.as_ref()?.name.known().is_none_or(|name| is_to_be_replaced(name))))
+            // One for HTTP may only be there to route.
+            let idle = idle.filter(|it| it.target.is_some() || it.kind != AutoscalerKind::HttpScaledObject).map(|it| {
+                let name = it.body.target.as_ref().and_then(|target| target.name.known());
+                (it.object, name.is_none_or(|name| is_to_be_replaced(name)))
             });
             unread.chain(idle).flat_map(|(scaler, is_open)| self.perhaps_scaled_by(scaler, is_open)).collect()
         });

@@ -95,7 +95,7 @@ impl File {
         self.problems.iter_mut().filter(|problem| is_gone(problem)).for_each(|it| it.help = Some(NEWER.to_owned()));
     }
 
-    /// Remembers what a template will be, as far as it says so: it may select pods, or make some.
+    /// Remembers what a template, or a broken document, will be, as far as it says so: it may select pods, or make some.
     pub(super) fn note_template(&mut self, id: SourceId, document: &str, range: &Range<u32>, number: u32) {
         let Some((kind, name)) = classify::template_of(document) else { return };
         let span = Span::new(id, range.start, range.end);
@@ -146,6 +146,10 @@ impl File {
             return;
         }
         self.trouble.get_or_insert((offset, Reason::Broken));
+        if classify::is_meant_as_manifest(document) {
+            // It is there once it is mended: nobody is to add a second budget, or to do without its autoscaler.
+            self.note_template(error.span.source, document, range, number);
+        }
         let is_meant = classify::is_meant_as_manifest(document) || is_kustomization(self.source.location());
         // kubectl takes a header for a document of its own, and refuses the file for it.
         if is_meant || classify::is_header_of_manifest(document, text) {
