@@ -116,7 +116,10 @@ fn waits_in_the_end(words: &[&str]) -> bool {
         [] => return false,
     };
     let last = last.strip_prefix("exec ").unwrap_or(last);
-    let days = last.strip_prefix("sleep ").and_then(|time| time.strip_suffix('d')?.parse::<u32>().ok());
+    let days = last.strip_prefix("sleep ").and_then(|time| match time.strip_suffix('d') {
+        Some(days) => days.parse::<u64>().ok(),
+        None => Some(time.trim_end_matches('s').parse::<u64>().ok()? / 86_400),
+    });
     let for_good =
         days > Some(30) || ["sleep infinity", "sleep inf", "tail -f /dev/null", "/pause", "pause"].contains(&last);
     let stays = |command: &&str| command.split_whitespace().any(|word| STARTERS.contains(&word) || word.ends_with('&'));
@@ -152,6 +155,7 @@ mod tests {
         assert!(waits_in_the_end(&["/bin/bash", "-ec", "cp /a /host/a\nexec sleep infinity"]));
         assert!(waits_in_the_end(&["sh", "-c", "echo 'to be replaced'; sleep 3600"]));
         assert!(waits_in_the_end(&["sh", "-c", "sysctl -w a=1 && while true; do sleep 3600; done\n"]));
+        assert!(waits_in_the_end(&["sh", "-c", "bin/configure client.conf; sleep 10000000000"]));
         for server in [
             "setup; while true; do poll; sleep 9; done",
             "service nginx start; tail -f /dev/null",
@@ -159,6 +163,7 @@ mod tests {
             "sleep infinity",
             "a; b",
             "a; sleep 9",
+            "backup; sleep 86400",
         ] {
             assert!(!waits_in_the_end(&["sh", "-c", server]), "{server}");
         }
