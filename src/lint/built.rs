@@ -159,11 +159,11 @@ impl Project<'_> {
         if alike.iter().all(|world| world.rendering.inputs.iter().any(is_deprecated)) {
             project.cluster.put_aside(|_| true);
         }
-        let is_for_test = |id: &SourceId| self.file(*id).is_some_and(File::is_for_chart_test);
+        let is_for_test = |id: &SourceId| self.file(*id).is_some_and(|file| self.tests_chart_with(file));
         let is_tested = |Rendering { is_chart, orders, inputs, .. }: &Rendering| {
             *is_chart && orders.is_empty() && inputs.iter().any(is_for_test)
         };
-        if alike.iter().all(|world| is_tested(&world.rendering)) && self.tests_charts()
+        if alike.iter().all(|world| is_tested(&world.rendering))
             || alike.iter().all(|world| world.rendering.is_amended || self.is_for_generator(world))
         {
             project.cluster.put_aside(|_| true);
@@ -289,11 +289,12 @@ impl Project<'_> {
         }
     }
 
-    /// Whether the project has its charts tested, with values that are made for that.
-    fn tests_charts(&self) -> bool {
+    /// Whether the project has a chart tested with a file of values that is made for that.
+    fn tests_chart_with(&self, values: &File) -> bool {
         const SEVERAL: usize = 3;
-        self.files().any(File::sets_up_chart_tests)
-            || self.files().filter(|file| file.is_for_chart_test()).nth(SEVERAL - 1).is_some()
+        let are_several = || self.files().filter(|file| file.is_only_for_chart_test()).nth(SEVERAL - 1).is_some();
+        values.is_for_chart_test() && self.files().any(File::sets_up_chart_tests)
+            || values.is_only_for_chart_test() && are_several()
     }
 
     /// Whether nobody applies a folder, or any of those that release a chart.

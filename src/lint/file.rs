@@ -224,8 +224,12 @@ impl File {
     /// Source: chart-testing `README.md`, "Usage" and "Configuration".
     pub(in crate::lint) fn is_for_chart_test(&self) -> bool {
         let mut path = self.source.location().rsplit('/');
-        path.next().is_some_and(|name| name.ends_with("-values.yaml") && !is_for_users(name))
-            && path.next() == Some("ci")
+        path.next().is_some_and(|name| name.ends_with("-values.yaml")) && path.next() == Some("ci")
+    }
+
+    /// The same, unless it is called after production: a pipeline may install the chart with it.
+    pub(in crate::lint) fn is_only_for_chart_test(&self) -> bool {
+        self.is_for_chart_test() && !self.source.location().rsplit('/').next().is_some_and(is_for_users)
     }
 
     /// What its objects and its releases are called, as far as that is known.

@@ -749,6 +749,14 @@ fn what_a_chart_only_prints_in_its_tests_is_an_info() {
         let report = report(chart.path(), &["--isolated", "--select", "pdb-blocks-eviction"]);
         assert_eq!(report["diagnostics"][0]["severity"], severity, "{report}");
     }
+    write("values.yaml", "away: 1\n");
+    write("ci/prod-values.yaml", "away: 0\n");
+    for severity in ["info", "error"] {
+        let report = report(chart.path(), &["--isolated", "--select", "pdb-blocks-eviction"]);
+        assert_eq!(report["diagnostics"][0]["severity"], severity, "{report}");
+        // Without it a pipeline may install the chart with these values.
+        std::fs::remove_file(chart.path().join("ct.yaml")).ok();
+    }
 }
 
 #[test]

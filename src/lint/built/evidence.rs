@@ -137,7 +137,7 @@ impl<'p> Evidence<'p> {
         let speaks = if a.is_chart || b.is_chart {
             // The values that a chart is tested with try all that it can do.
             let is_tried =
-                a.inputs.iter().filter_map(|id| *self.files.get(id.0 as usize)?).any(File::is_for_chart_test);
+                a.inputs.iter().filter_map(|id| *self.files.get(id.0 as usize)?).any(File::is_only_for_chart_test);
             // Values that somebody installs it with say more than its own, with which nobody does.
             let is_overruled = a.is_chart && a.awaits_values && b.is_chart && !b.awaits_values;
             !is_tried && !is_overruled && (is_for_users(theirs) || !is_for_users(ours))
