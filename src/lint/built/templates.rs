@@ -43,10 +43,14 @@ impl Carrier<'_> {
         {
             return format!("remove the `{tail}` that the template prints behind the value");
         }
+        let is_defined = |label: &Label| {
+            let file = self.project.file(self.world.origin(label.span).source);
+            file.and_then(File::whole_text).is_some_and(|text| text.contains("define "))
+        };
         let switch = offer.filter(|it| self.is_switched_off(it));
         let help = match rule {
             "wrong-type" if is_of_values && is_block() => noted(&help, "in the values"),
-            "duplicate-key" if help.starts_with("remove the first") && template.contains("include ") => {
+            "duplicate-key" if help.starts_with("remove the first") && related.iter().any(is_defined) => {
                 noted(&help, "but not from a definition that a selector includes, too")
             }
             // To write the value there would take it from the values.
