@@ -420,7 +420,9 @@ impl<'o> Cluster<'o> {
 
     /// Whether an object comes from a template of a chart, rendered or as it is written.
     pub fn is_of_chart(&self, object: &Object) -> bool {
-        self.is_chart || self.purposes.folder(object.span).split('/').any(|folder| folder == "templates")
+        // The roles of Ansible have templates, too.
+        let mut folders = self.purposes.folder(object.span).split('/').take_while(|folder| *folder != "roles");
+        self.is_chart || folders.any(|folder| folder == "templates")
     }
 
     /// Learns what lies beside the manifests.

@@ -115,6 +115,8 @@ const INSIDERS: &[&str] = &[
     "prom",
     "monitoring",
     "telemetry",
+    "observability",
+    "zpages",
     "exporter",
     "health",
     "healthz",
