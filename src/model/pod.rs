@@ -381,8 +381,8 @@ pub struct EnvVar {
     pub value: Option<String>,
     /// Where a value comes from that is not written as it is.
     pub source: Option<Box<EnvSource>>,
-    /// Whether it has a `value` beside its `valueFrom`.
-    pub has_two_values: bool,
+    /// Two fields that each give it a value.
+    pub rivals: Option<Box<[&'static str; 2]>>,
     /// The item's place.
     pub place: Span,
 }

@@ -200,8 +200,8 @@ fn finding(cluster: &Cluster, workload: WorkloadRef<'_>, rejection: &Rejection<'
         )
         .label("not the `containerPort`")
         .help(format!("remove `hostPort`, and let clients call {own}; or do without `hostNetwork`")),
-        Rejection::TwoValues(variable) => {
-            Finding::at(variable.place, format!("{refused}: `{}` has both `value` and `valueFrom`", variable.name))
+        Rejection::TwoValues(variable, [one, other]) => {
+            Finding::at(variable.place, format!("{refused}: `{}` has both `{one}` and `{other}`", variable.name))
                 .label("two values")
                 .help("keep one of them; a patch takes the other one away with `null`")
         }

@@ -57,8 +57,8 @@ pub enum Rejection<'c> {
     Required(Required),
     /// A field of this name, a probe's `scheme` or a port's `protocol`, is not in capitals.
     Letters(&'static str, &'c Spanned<String>),
-    /// A variable has both `value` and `valueFrom`.
-    TwoValues(&'c EnvVar),
+    /// A variable has a value by each of these fields.
+    TwoValues(&'c EnvVar, [&'static str; 2]),
     /// An init container has the name of a regular one.
     SameName(&'c Spanned<String>),
 }
@@ -103,7 +103,7 @@ impl Cluster<'_> {
                     .filter(|it| ["tcp", "udp"].contains(&it.as_str()))
                     .map(|it| Rejection::Letters("protocol", it)),
             );
-            found.extend(container.env.iter().filter(|it| it.has_two_values).map(Rejection::TwoValues));
+            found.extend(container.env.iter().filter_map(|it| Some(Rejection::TwoValues(it, **it.rivals.as_ref()?))));
             found.extend(container.overrun.as_deref().map(|amounts| Rejection::Overrun(container, amounts)));
             found
         });

@@ -132,9 +132,22 @@ pub(super) fn string(at: At<'_>) -> Wording {
         yaml::Value::Mapping if at.name == "matchLabels" => {
             Wording::only("write the labels directly, without `matchLabels`")
         }
-        yaml::Value::Sequence | yaml::Value::Mapping => Wording::only("write a string"),
+        yaml::Value::Sequence | yaml::Value::Mapping => Wording::only(as_text(at)),
         _ if at.node.style() == Style::Plain => Wording::of(at, &format!("\"{}\"", at.node.text()), at.node.text()),
         _ => Wording::only("put it in quotes"),
+    }
+}
+
+/// What to do with a text that YAML reads as a collection: `- echo at: noon`, `value: ["a", "b"]`.
+fn as_text(at: At<'_>) -> &'static str {
+    let has_only_colon = at.node.entries().len() == 1 && at.node.get("name").is_none();
+    match at.node.style() {
+        Style::Block if at.item && has_only_colon => {
+            "put the whole item in quotes: a colon before a blank, or at the end of the line, makes a mapping of it"
+        }
+        Style::Flow if at.item && at.node.value() == yaml::Value::Sequence => "write its items into the list around it",
+        Style::Flow if at.name == "value" => "put it in single quotes, if the program is to get it as it is written",
+        _ => "write a string",
     }
 }
 

@@ -260,9 +260,16 @@ fn env_var(fields: &Fields<'_, '_>) -> Option<EnvVar> {
         None if value.is_unknown() => put_together(fields),
         None => None,
     };
-    let has_two_values = from.is_some() && value.known().is_some();
+    let rivals = from.as_ref().and_then(|from| {
+        let mut sources = ENV_SOURCE.legal.iter().copied().filter(|name| from.get(name).is_some());
+        Some(Box::new(if value.known().is_some() {
+            ["value", "valueFrom"]
+        } else {
+            [sources.next()?, sources.next()?]
+        }))
+    });
     let value = if value.is_absent() && from.is_none() { Some(String::new()) } else { value.known().cloned() };
-    Some(EnvVar { name, value, source: source.map(Box::new), has_two_values, place: fields.place().span })
+    Some(EnvVar { name, value, source: source.map(Box::new), rivals, place: fields.place().span })
 }
 
 /// A value whose only placeholders are the kubelet's own.
