@@ -343,6 +343,10 @@ impl File {
             self.skip_document(id, names, document, &range, number);
             return;
         }
+        if let Some(error) = self.indented_start(id, document, &range) {
+            self.refuse_document(text, document, &range, number, error);
+            return;
+        }
         self.problems.extend(classify::cut_off(document).map(|at| {
             let start = range.start + to_u32(at);
             Problem {

@@ -18,11 +18,9 @@ impl Cluster<'_> {
             let mut all = pod.spec.containers.iter().chain(&pod.spec.init_containers);
             all.any(|it| it.name() != own && it.span.contains(place))
         };
-        // What is only to be removed is written where it belongs, too.
-        let is_moved = |it: &Problem| it.help.as_deref().is_some_and(|help| help.starts_with("move "));
         let lost = self.misspelled_fields().filter(|it| it.kind == ProblemKind::MisspelledField);
         lost.filter(|it| whole.contains(it.span) && !is_of_another(it.span))
-            .find(|it| names.iter().any(|name| means(it, name) || is_moved(it) && is_about(it, name)))
+            .find(|it| names.iter().any(|name| means(it, name) || misplaces(it, name)))
             .map(|it| it.span)
     }
 
@@ -64,6 +62,11 @@ impl Cluster<'_> {
         self.misspelled_within(workload.object.span).any(|it| is_about(it, name))
     }
 
+    /// Whether a field is within a place, and has yet to be moved to where it counts.
+    pub(super) fn has_field_to_move(&self, place: Span, name: &str) -> bool {
+        self.misspelled_within(place).any(|it| misplaces(it, name))
+    }
+
     /// Whether there is any such field within a place.
     pub(in crate::cluster) fn has_misspelled_field_in(&self, place: Span) -> bool {
         self.misspelled_within(place).next().is_some()
@@ -89,6 +92,11 @@ impl Cluster<'_> {
 /// Whether a field counts once a problem is mended.
 fn means(problem: &Problem, name: &str) -> bool {
     problem.repair.as_ref().and_then(woken_field) == Some(name)
+}
+
+/// Whether a field stands in the wrong place. One that is only to be removed is written where it belongs, too.
+fn misplaces(problem: &Problem, name: &str) -> bool {
+    is_about(problem, name) && problem.help.as_deref().is_some_and(|help| help.starts_with("move "))
 }
 
 /// Whether a problem is about a key of this name.

@@ -147,7 +147,7 @@ impl Cluster<'_> {
         at.path == ["replicas"] && self.workload_at(at.base).filter(is_off).is_some_and(|it| self.is_under_quota(it))
     }
 
-    /// Whether a change would add a field that is there by a wrong name: both would stay. First that gets its name.
+    /// Whether a change would add a field that is there by a wrong name, or in a wrong place: both would stay.
     fn is_misspelled(&self, change: &Change) -> bool {
         let Change::Set { at, .. } = change else { return false };
         let names = |other: &Change| match other {
@@ -155,6 +155,7 @@ impl Cluster<'_> {
             _ => false,
         };
         self.misspelled_fields().any(|problem| problem.repair.iter().flat_map(|repair| &repair.changes).any(names))
+            || at.path.iter().any(|key| self.has_field_to_move(at.base, key))
     }
 
     /// Whether it harms that a field counts once it has its right name: more servers on the data of one, a hook that may tidy

@@ -1,5 +1,6 @@
 //! What a document is that cannot be read: a template that must be rendered first, a broken manifest, or something else.
 
+use std::ops::Range;
 use std::sync::LazyLock;
 
 use memchr::memmem::Finder;
@@ -91,6 +92,12 @@ pub(super) fn template_of(document: &str) -> Option<(&str, Option<&str>)> {
     Some((kind, of_metadata(document, "name:")))
 }
 
+/// The same for a broken manifest, of which the line with the kind may be the one that has slipped.
+pub(super) fn broken_of(document: &str) -> Option<(&str, Option<&str>)> {
+    let slipped = || document.lines().find_map(|line| plain_value(line.trim_start(), "kind:"));
+    template_of(document).or_else(|| Some((slipped()?, of_metadata(document, "name:"))))
+}
+
 /// What a document's metadata says behind a key, if it is written as most are.
 pub(super) fn of_metadata<'d>(document: &'d str, key: &str) -> Option<&'d str> {
     static METADATA: LazyLock<Finder<'_>> = LazyLock::new(|| Finder::new("\nmetadata:"));
@@ -138,6 +145,22 @@ pub(super) fn cut_off(document: &str) -> Option<usize> {
         (behind.trim().is_empty() || behind.trim_start_matches(' ').starts_with('#')) && is_meant_as_manifest(rest)
     })?;
     Some(at + 1)
+}
+
+/// The first key of a manifest, if that is indented further than a later one: for kubectl the document ends before this.
+pub(super) fn indented_start(document: &str) -> Option<Range<usize>> {
+    let key_of = |line: &str| {
+        let is_it = |key: &&str| line.trim_start_matches(' ').strip_prefix(*key).is_some_and(|it| it.starts_with(':'));
+        ["apiVersion", "kind", "metadata", "spec"].into_iter().find(is_it)
+    };
+    let mut lines = document.split_inclusive('\n');
+    let first =
+        lines.find(|line| !line.starts_with("---") && !matches!(line.trim().chars().next(), None | Some('#')))?;
+    let column = Some(crate::yaml::indentation(first)).filter(|column| *column > 0)?;
+    let key = key_of(first)?;
+    let is_cut = lines.any(|line| crate::yaml::indentation(line) < column && key_of(line).is_some());
+    let start = first.as_ptr().addr() - document.as_ptr().addr() + column;
+    (is_cut && is_meant_as_manifest(document)).then(|| start..start + key.len())
 }
 
 /// Whether a document holds nothing but a header such as `%YAML 1.1`, and the file has objects behind it. One of their

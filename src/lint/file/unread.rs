@@ -95,10 +95,14 @@ impl File {
         self.problems.iter_mut().filter(|problem| is_gone(problem)).for_each(|it| it.help = Some(NEWER.to_owned()));
     }
 
-    /// Remembers what a template, or a broken document, will be, as far as it says so: it may select pods, or make some.
+    /// Remembers what a template will be, as far as it says so: it may select pods, or make some.
     pub(super) fn note_template(&mut self, id: SourceId, document: &str, range: &Range<u32>, number: u32) {
-        let Some((kind, name)) = classify::template_of(document) else { return };
-        let span = Span::new(id, range.start, range.end);
+        if let Some(names) = classify::template_of(document) {
+            self.note_unread(Span::new(id, range.start, range.end), document, names, number);
+        }
+    }
+
+    fn note_unread(&mut self, span: Span, document: &str, (kind, name): (&str, Option<&str>), number: u32) {
         let spanned = |value: &str| Spanned { value: value.to_owned(), span, key: span };
         let name =
             name.map_or(Field::Unknown(Spanned { value: (), span, key: span }), |name| Field::Set(spanned(name)));
@@ -146,9 +150,9 @@ impl File {
             return;
         }
         self.trouble.get_or_insert((offset, Reason::Broken));
-        if classify::is_meant_as_manifest(document) {
-            // It is there once it is mended: nobody is to add a second budget, or to do without its autoscaler.
-            self.note_template(error.span.source, document, range, number);
+        // It is there once it is mended: nobody is to add a second budget, or to do without its autoscaler.
+        if let Some(names) = classify::broken_of(document).filter(|_| classify::is_meant_as_manifest(document)) {
+            self.note_unread(Span::new(error.span.source, range.start, range.end), document, names, number);
         }
         let is_meant = classify::is_meant_as_manifest(document) || is_kustomization(self.source.location());
         // kubectl takes a header for a document of its own, and refuses the file for it.
@@ -162,6 +166,18 @@ impl File {
                 repair: None,
             });
         }
+    }
+
+    /// What is wrong with a manifest whose first line is indented too far. Helm trims each document of a chart.
+    pub(super) fn indented_start(&self, id: SourceId, document: &str, range: &Range<u32>) -> Option<SyntaxError> {
+        let key = classify::indented_start(document)?;
+        let is_of_chart = self.source.location().split('/').any(|folder| folder == "templates");
+        (!is_of_chart && !is_kustomization(self.source.location())).then(|| SyntaxError {
+            span: Span::new(id, range.start + to_u32(key.start), range.start + to_u32(key.end)),
+            message: "the manifest begins further in than it goes on, and kubectl reads only its beginning".to_owned(),
+            help: Some("align it with the keys below it".to_owned()),
+            related: None,
+        })
     }
 
     /// Tells whoever forgot that kubectl prints tables.
