@@ -13,6 +13,9 @@ use crate::compose::value::Node;
 use crate::model::{Problem, ProblemKind};
 use crate::source::Span;
 
+/// What may be any object, so that no patch is said to lack its own.
+const UNREAD: &str = "a document that cannot be read";
+
 /// What a build needs that is somewhere else.
 const KEPT_OUT: &str = "a file that is not in this copy";
 
@@ -267,7 +270,7 @@ pub(super) fn objects<'s>(documents: &Documents<'s>, asked: Span, state: &mut St
     if !state.waits_for_program(documents, asked) {
         state.problems.extend(documents.errors.iter().cloned().map(super::syntax));
         if !documents.errors.is_empty() {
-            state.open(asked, "a document that cannot be read");
+            state.open(asked, UNREAD);
         }
     }
     // What is no object is told once.
@@ -294,9 +297,13 @@ pub(super) fn objects<'s>(documents: &Documents<'s>, asked: Span, state: &mut St
             let problem = refused(value.place, "this is no object of Kubernetes: it has no `kind`");
             let related = (asked.source != value.place.source).then(|| (asked, "it is named here".to_owned()));
             let problem = Problem { related, ..problem };
+            let is_meant = ["apiVersion", "data", "metadata", "spec"].iter().any(|key| value.get(key).is_some());
+            if is_meant {
+                state.open(asked, UNREAD);
+            }
             let step = if has_objects {
                 "write `apiVersion` and `kind`, or move these lines into the object from which a `---` parts them"
-            } else if ["apiVersion", "data", "metadata", "spec"].iter().any(|key| value.get(key).is_some()) {
+            } else if is_meant {
                 "write `apiVersion` and `kind`, or take the file out of `resources`"
             } else {
                 "take the file out of `resources`; if a pod is to read it, name it in `files` of a `configMapGenerator`"
@@ -312,6 +319,7 @@ pub(super) fn objects<'s>(documents: &Documents<'s>, asked: Span, state: &mut St
             } else if said(&["apiVersion"]).starts_with("kustomize.config.k8s.io/") {
                 "name its folder in `resources`, not the file; it has to be one that the overlay is not in"
             } else {
+                state.open(asked, UNREAD);
                 "write a name"
             };
             state.problems.push(help(problem, step));

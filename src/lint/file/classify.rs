@@ -151,7 +151,7 @@ pub(super) fn cut_off(document: &str) -> Option<usize> {
 pub(super) fn indented_start(document: &str) -> Option<Range<usize>> {
     let key_of = |line: &str| {
         let is_it = |key: &&str| line.trim_start_matches(' ').strip_prefix(*key).is_some_and(|it| it.starts_with(':'));
-        ["apiVersion", "kind", "metadata", "spec"].into_iter().find(is_it)
+        ["apiVersion", "kind", "metadata", "spec", "data", "resources"].into_iter().find(is_it)
     };
     let mut lines = document.split_inclusive('\n');
     let first =

@@ -172,9 +172,9 @@ impl File {
     pub(super) fn indented_start(&self, id: SourceId, document: &str, range: &Range<u32>) -> Option<SyntaxError> {
         let key = classify::indented_start(document)?;
         let is_of_chart = self.source.location().split('/').any(|folder| folder == "templates");
-        (!is_of_chart && !is_kustomization(self.source.location())).then(|| SyntaxError {
+        (!is_of_chart).then(|| SyntaxError {
             span: Span::new(id, range.start + to_u32(key.start), range.start + to_u32(key.end)),
-            message: "the manifest begins further in than it goes on, and kubectl reads only its beginning".to_owned(),
+            message: "the manifest begins further in than it goes on, so that only its beginning is read".to_owned(),
             help: Some("align it with the keys below it".to_owned()),
             related: None,
         })
