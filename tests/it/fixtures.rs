@@ -123,6 +123,18 @@ fn flux_needs_help_only_with_numbers_that_it_did_not_write() {
 }
 
 #[test]
+fn the_templates_of_a_role_are_no_chart() {
+    let text = "apiVersion: apps/v1\nkind: Deployment\nmetadata: {name: db}\nspec:\n  selector: {matchLabels: {app: db}}\n  \
+                template:\n    metadata: {labels: {app: db}}\n    spec: {containers: [{name: db, image: \"postgres:17\"}]}\n";
+    for (path, is_chart) in [("db/templates/db.yaml", true), ("roles/db/templates/db.yaml", false)] {
+        let report = lint(&[(path.to_owned(), text.to_owned())], &all_rules());
+        let found = report.diagnostics.iter().find(|one| one.rule.id == "database-without-volume");
+        let help = found.and_then(|one| one.finding.help.as_deref()).unwrap();
+        assert_eq!(help.contains("Helm"), is_chart, "{path}: {help}");
+    }
+}
+
+#[test]
 fn argo_cd_needs_help_only_where_it_applies_on_the_server() {
     let table = [
         ("path: db", "ServerSideApply=true", "", true),
