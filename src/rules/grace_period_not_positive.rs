@@ -1,4 +1,4 @@
-use crate::cluster::Cluster;
+use crate::cluster::{Cluster, Obstacle};
 use crate::finding::{Finding, Severity};
 use crate::model::WorkloadKind;
 use crate::repair::Repair;
@@ -46,7 +46,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         // 0 may be meant for what nobody calls, or only the API server, and for a tool of one pod. A StatefulSet's next pod may
         // start beside the one that is not yet gone, on its volume.
         let is_tool = cluster.replicas_of(workload).lowest == Some(1) && cluster.reliance_on(workload).is_none();
-        let has_files = || cluster.obstacles(workload).iter().any(|it| it.harms());
+        let has_files = || cluster.obstacles(workload).iter().any(Obstacle::harms);
         let unseen = !workload.is_stateful() && cluster.exposure_of(workload).is_none()
             || is_tool && !(workload.is_stateful() && has_files())
             || cluster.serves_only_webhooks(workload);
