@@ -20,6 +20,9 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
                 let names = if is_unnamed { "; of several ports each needs a `name`" } else { "" };
                 format!("give {title} the port {asked}, too: its pods declare that one, and none that it leads to{names}")
             }
+            _ if let Some(name) = lost.taken_name() => {
+                format!("give {title} a port {asked}, or remove this backend: another one asks for `{name}`")
+            }
             (Some(number), _) if is_apart => format!(
                 "its pods have both: ask for port {number} if that one is meant, or else give {title} the port {asked}, too"
             ),
@@ -55,7 +58,7 @@ fn asked(port: &PortRef) -> String {
 
 /// The port in the same terms: a number for a number, and a name for a name.
 fn repair(lost: &LostPort<'_>) -> Option<Repair> {
-    let meant = lost.meant.filter(|_| !lost.is_heard && !lost.lacks_tls())?;
+    let meant = lost.meant.filter(|_| !lost.is_heard && !lost.lacks_tls() && lost.taken_name().is_none())?;
     Some(match &lost.port.value {
         PortRef::Number(_) => {
             let number = *meant.port.known()?;

@@ -6,6 +6,7 @@ use crate::cluster::numbers::probing::is_other_protocol;
 use crate::cluster::platform::load_balancer::class_of;
 use crate::cluster::{Cluster, Distance, Of, route as a_route, service as a_service};
 use crate::model::{Backend, Object, PortRef, Route, Service, ServicePort, Spanned};
+use crate::near::nearest;
 
 /// Parts of the class names of controllers that find a Service's port by its own number and name alone. To others, such as
 /// ingress-nginx and HAProxy Ingress, `targetPort` is one, too.
@@ -44,6 +45,22 @@ impl LostPort<'_> {
         ["Ingress", "HTTPRoute", "HTTPProxy", "IngressRoute"].contains(&self.route.object.kind.value.as_str())
             && self.meant.is_some_and(is_for_tls)
             && !annotations.any(|it| it.key.ends_with("/backend-protocol") || it.key.ends_with("/ssl-passthrough"))
+    }
+
+    /// What the only port of the Service is called, where the route asks for that by its name, too, and here for a quite
+    /// different one: that is for something which the Service does not offer.
+    pub fn taken_name(&self) -> Option<&str> {
+        let ([only], PortRef::Name(asked)) = (self.service.body.ports.as_slice(), &self.port.value) else {
+            return None;
+        };
+        let name = only.name.known()?.as_str();
+        let asks_for_it = |it: &Backend| {
+            it.service.value == self.service.object.name()
+                && matches!(it.port.known(), Some(PortRef::Name(it)) if it == name)
+        };
+        let is_meant =
+            only.target_port().as_ref() == Some(&self.port.value) || nearest(asked, [name].into_iter()).is_some();
+        (!is_meant && self.route.body.backends.iter().any(asks_for_it)).then_some(name)
     }
 
     /// What the only port of the Service is called, where that is a protocol which the clients of the route do not speak.
