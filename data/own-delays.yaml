@@ -3,23 +3,23 @@
 # variable: a part of an environment variable's name; image: a repository whose program does so by default, `*` as in
 # `shellless.yaml`. time: how the flag's or variable's value is read, if it is the time for which the program stays:
 # `duration` (`30s`), or `seconds`, where a number may stand alone. but: the name of an image in which the flag means
-# something else.
+# something else. at-most: the program ends sooner once it has no connection.
 - {flag: shutdown-delay, time: duration, source: "https://kubernetes.io/docs/reference/command-line-tools-reference/kube-apiserver/"}
 - {flag: shutdown-grace-period, but: opa, time: seconds, source: "https://github.com/kubernetes/ingress-nginx/blob/main/pkg/flags/flags.go"}
 - {flag: shutdown-wait-period, time: seconds, source: "https://www.openpolicyagent.org/docs/cli#run"}
 - {flag: min-sigterm-delay, time: duration, source: "https://github.com/GoogleCloudPlatform/cloud-sql-proxy/blob/main/CHANGELOG.md (2.12.0)"}
-- {flag: max-sigterm-delay, time: duration, source: "https://github.com/GoogleCloudPlatform/cloud-sql-proxy/blob/main/docs/cmd/cloud-sql-proxy.md"}
+- {flag: max-sigterm-delay, at-most: true, time: duration, source: "https://github.com/GoogleCloudPlatform/cloud-sql-proxy/blob/main/docs/cmd/cloud-sql-proxy.md"}
 - {flag: wait-for-healthcheck-interval, time: duration, source: "https://github.com/zalando/skipper/blob/master/config/config.go"}
 - {flag: proxy.deregistergraceperiod, time: duration, source: "https://fabiolb.net/ref/proxy.deregistergraceperiod/"}
 - {flag: wait-before-shutdown, time: seconds, source: "https://haproxy-ingress.github.io/docs/configuration/command-line/#wait-before-shutdown"}
 - {flag: dapr-block-shutdown-duration, time: duration, source: "https://docs.dapr.io/reference/arguments-annotations-overview/"}
-- {flag: term_timeout, time: duration, source: "https://github.com/GoogleCloudPlatform/cloud-sql-proxy/blob/main/migration-guide.md"}
+- {flag: term_timeout, at-most: true, time: duration, source: "https://github.com/GoogleCloudPlatform/cloud-sql-proxy/blob/main/migration-guide.md"}
 - {word: requestacceptgracetimeout, time: seconds, source: "https://doc.traefik.io/traefik/routing/entrypoints/#lifecycle; https://github.com/traefik/traefik/issues/5424 (flags in any case)"}
 - {flag: graceful-shutdown-delay, time: duration, source: "a custom of applications"}
 - {flag: drain-delay, time: duration, source: "a custom of applications"}
 - {word: shutdowndelay, time: duration, source: "a custom of applications, as in `-http.shutdownDelay`"}
 - {variable: MIN_SIGTERM_DELAY, time: duration, source: "https://github.com/GoogleCloudPlatform/cloud-sql-proxy#config-environment-variables (CSQL_PROXY_MIN_SIGTERM_DELAY)"}
-- {variable: MAX_SIGTERM_DELAY, time: duration, source: "https://github.com/GoogleCloudPlatform/cloud-sql-proxy#config-environment-variables (CSQL_PROXY_MAX_SIGTERM_DELAY)"}
+- {variable: MAX_SIGTERM_DELAY, at-most: true, time: duration, source: "https://github.com/GoogleCloudPlatform/cloud-sql-proxy#config-environment-variables (CSQL_PROXY_MAX_SIGTERM_DELAY)"}
 - {variable: REQUESTACCEPTGRACETIMEOUT, time: seconds, source: "https://doc.traefik.io/traefik/reference/static-configuration/env/"}
 - {variable: SHUTDOWN_BLACKOUT_SECONDS, time: seconds, source: "https://docs.gitlab.com/charts/charts/gitlab/webservice/ (shutdown.blackoutSeconds)"}
 - {variable: SHUTDOWN_DELAY, time: duration, source: "a custom of applications"}

@@ -2,11 +2,15 @@
 # name: how the image's name or a word of the command ends. words: one of them has to stand behind it, too.
 #       With a slash: the last two parts of the image's repository.
 # why: as findings put it.
+- {name: airflow, words: [standalone], why: a standalone Airflow has a database of its own, source: "https://airflow.apache.org/docs/apache-airflow/stable/start.html"}
 - {name: argocd-image-updater, why: the image updater of Argo CD is made for one pod, source: "https://github.com/argoproj/argo-helm/blob/00697e24f09b822339080060dd90cf40a821dbac/charts/argocd-image-updater/values.yaml"}
 - {name: artisan, words: ["schedule:work", "schedule:run"], why: "each of Laravel's schedulers starts what is due", source: "https://laravel.com/docs/scheduling"}
+- {name: artisan, words: ["reverb:start"], why: "unless it is set up for several, each Reverb has clients of its own", source: "https://laravel.com/docs/reverb#horizontal-scaling"}
 - {name: botkube, why: each Botkube reports every event, source: "https://github.com/kubeshop/botkube/issues/568"}
 - {name: celery, words: [beat, --beat, -B], why: each Celery beat sends all periodic tasks, source: "https://docs.celeryq.dev/en/stable/userguide/periodic-tasks.html"}
 - {name: clockwork, why: each Clockwork starts what is due, source: "https://github.com/Rykian/clockwork#use-with-queueing"}
+- {name: connect-standalone, why: each standalone Kafka Connect runs all connectors, source: "https://kafka.apache.org/documentation/#connect_running"}
+- {name: connect-standalone.sh, why: each standalone Kafka Connect runs all connectors, source: "https://kafka.apache.org/documentation/#connect_running"}
 - {name: dagster-daemon, words: [run], why: Dagster may have one daemon, source: "https://docs.dagster.io/deployment/overview"}
 - {name: dask, words: [scheduler], why: each of Dask's schedulers leads a cluster, source: "https://distributed.dask.org/en/stable/resilience.html"}
 - {name: dask-scheduler, why: each of Dask's schedulers leads a cluster, source: "https://distributed.dask.org/en/stable/resilience.html"}
@@ -29,6 +33,7 @@
 - {name: sealed-secrets-controller, why: the controller of sealed secrets is made for one pod, source: "https://github.com/bitnami/sealed-secrets/issues/1646"}
 - {name: seaweedfs, words: [master, server], why: SeaweedFS needs an odd number of masters that know one another, source: "https://github.com/seaweedfs/seaweedfs/issues/1655"}
 - {name: stakater/reloader, why: "without `--enable-ha` each Reloader restarts the workloads", source: "https://github.com/stakater/Reloader/issues/112"}
+- {name: streamlit, words: [run], why: "without sticky sessions Streamlit loses uploads and media", source: "https://docs.streamlit.io/develop/concepts/architecture/architecture"}
 - {name: tailscale/tailscale, why: "the key of a Tailscale node is for one pod", source: "https://github.com/tailscale/tailscale/issues/4837"}
 - {name: teku, words: [validator-client, vc], why: two validators with one key lose their stake, source: "https://docs.gnosischain.com/node/management/migrating-validator/"}
 - {name: thanos, words: [compact], why: a bucket may have one compactor, source: "https://thanos.io/tip/components/compact.md/"}

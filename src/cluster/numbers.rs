@@ -3,6 +3,7 @@
 pub(super) mod answers;
 pub(super) mod arithmetic;
 pub(super) mod budget;
+mod copies;
 pub(super) mod countable;
 pub(super) mod moving;
 pub(super) mod node_local;

@@ -3,7 +3,10 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
+use foldhash::HashMap;
+
 use super::numbers::provided::Provided;
+use super::platform::installed::Installed;
 use super::platform::load_balancer::GoogleGateways;
 use super::platform::mesh::MeshDefault;
 use super::platform::rescalers::Rescaler;
@@ -11,7 +14,8 @@ use super::relations::demand::{Care, Demand, Tellers, is_reached_at_home};
 use super::relations::draft::{has_real_address, images_to_fill_in};
 use super::relations::priority::Priorities;
 use super::relations::quotas::Quotas;
-use super::{Cluster, Purpose, relations};
+use super::relations::strangers::{Stranger, Strangers};
+use super::{Cluster, Purpose, Purposes, relations};
 use crate::join::Join;
 use crate::model::{ArgoSync, Body, Object};
 use crate::source::Source;
@@ -39,6 +43,8 @@ pub(super) struct Owner {
     pub(super) is_auto_mode: Option<bool>,
     /// How the proxies of its Istio stop; of several, the soonest.
     pub(super) mesh: Option<MeshDefault>,
+    /// The versions of what it installs.
+    pub(super) installed: Installed,
     /// What other programs are told about replicas.
     pub(super) rescalers: Arc<Vec<Rescaler>>,
     /// What the project's PriorityClasses say.
@@ -46,6 +52,10 @@ pub(super) struct Owner {
     /// Its storage classes and volumes.
     pub(super) provided: Arc<Provided>,
     pub(super) with_quota: Quotas,
+    /// The pods of its operators and Jobs.
+    pub(super) strangers: Strangers,
+    /// The same while files tell of them.
+    pub(super) heard_of: Vec<Arc<Stranger>>,
     /// Whether Flux applies the project's manifests.
     pub(super) is_for_flux: bool,
     /// Whether it is only known to apply other folders: an order in the cluster may name this one.
@@ -77,7 +87,10 @@ impl Cluster<'_> {
         self.owner.priorities = Priorities::of(others());
         let used = others().filter(|it| self.purposes.of_file(it.span) == Purpose::Use);
         self.owner.provided = Arc::new(Provided::of(used, files));
-        self.owner.with_quota = Quotas::of(&tellers.others, &self.purposes);
+        let namespaces = namespaces_by_folder(others(), &self.purposes);
+        let namespace_at = |place| namespaces.get(self.purposes.folder(place)).copied();
+        self.owner.with_quota = Quotas::of(&tellers.others, &self.purposes, namespace_at);
+        self.owner.strangers = Strangers::of(&std::mem::take(&mut self.owner.heard_of), namespace_at);
         self.owner.google_gateways = GoogleGateways::of(others());
         self.owner.images_to_fill_in = images_to_fill_in(others());
         self.owner.care = Care::of(tellers.workloads.iter().copied().chain(others()));
@@ -116,4 +129,16 @@ impl Cluster<'_> {
         };
         self.purposes.belong_to(&project.purposes);
     }
+}
+
+/// The namespaces that kustomizations give to all, by their folders.
+fn namespaces_by_folder<'o: 'p, 'p>(
+    objects: impl Iterator<Item = &'o Object>,
+    purposes: &'p Purposes,
+) -> HashMap<&'p str, &'p str> {
+    let given = objects.filter_map(|object| match &object.body {
+        Body::Kustomization(body) => Some((purposes.folder(object.span), body.namespace.known()?.as_str())),
+        _ => None,
+    });
+    given.collect()
 }

@@ -14,6 +14,7 @@ pub(super) mod habits;
 pub(super) mod idle;
 pub(super) mod image;
 pub(super) mod ingress_controller;
+pub(super) mod installed;
 mod lenders;
 pub(super) mod load_balancer;
 pub(super) mod mesh;

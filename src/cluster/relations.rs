@@ -33,6 +33,7 @@ pub(super) mod scope;
 mod scraped;
 pub(super) mod select;
 pub(super) mod server_side;
+pub(super) mod strangers;
 mod tried;
 pub(super) mod unread;
 pub(super) mod webhooks;
@@ -68,7 +69,7 @@ pub(super) struct Relations {
     pub(super) scalers: Vec<u32>,
     /// Objects that are only known by their kind and perhaps their name: templates that nobody has rendered.
     pub(super) unread: Vec<u32>,
-    taken_over: Ids,
+    pub(super) taken_over: Ids,
     /// The workloads that Flagger makes a copy of, where that was not read.
     pub(super) flagged: Ids,
     incomplete: Ids,

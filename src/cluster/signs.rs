@@ -4,11 +4,14 @@ use std::sync::{Arc, LazyLock};
 
 use memchr::memmem::Finder;
 
+use super::platform::installed::Installed;
 use super::platform::mesh::MeshDefault;
 use super::platform::rescalers::Rescaler;
+use super::relations::strangers::Stranger;
 use super::{Cluster, Purpose, makes_budgets};
 use crate::model::Object;
 use crate::source::Source;
+use crate::yaml::indentation;
 
 /// Settings that somebody wrote by hand are shorter. Most bytes of a repository are in longer files.
 const MOST: usize = 32 * 1024;
@@ -29,8 +32,12 @@ pub(crate) enum Sign {
     AwsController,
     /// Istio is installed, and its proxies stop in this way.
     Mesh(MeshDefault),
+    /// Programs are installed in certain versions.
+    Installed(Installed),
     /// A program that applies manifests decides about their replicas.
     Rescaler(Rescaler),
+    /// Pods are made that no selector is meant for.
+    Stranger(Arc<Stranger>),
 }
 
 impl Sign {
@@ -46,8 +53,10 @@ impl Sign {
             names_class(settings, "eks.amazonaws.com/").then_some(Self::AutoMode),
             names_class(settings, ".k8s.aws/").then_some(Self::AwsController),
             MeshDefault::of(settings).map(Self::Mesh),
+            Installed::of(settings).map(Self::Installed),
         ];
-        signs.into_iter().flatten().chain(Rescaler::all_in(settings).map(Self::Rescaler)).collect()
+        let strangers = objects.iter().flat_map(|it| Stranger::all_of(it, text)).map(|it| Self::Stranger(Arc::new(it)));
+        signs.into_iter().flatten().chain(Rescaler::all_in(settings).map(Self::Rescaler)).chain(strangers).collect()
     }
 }
 
@@ -66,7 +75,9 @@ impl Cluster<'_> {
             Sign::AutoMode => owner.is_auto_mode = owner.is_auto_mode.or(Some(true)),
             Sign::AwsController => owner.is_auto_mode = Some(false),
             Sign::Mesh(default) => owner.mesh = owner.mesh.into_iter().chain([*default]).min(),
+            Sign::Installed(found) => owner.installed = owner.installed.and(*found),
             Sign::Rescaler(rescaler) => Arc::make_mut(&mut owner.rescalers).push(rescaler.clone()),
+            Sign::Stranger(stranger) => owner.heard_of.push(Arc::clone(stranger)),
         }
     }
 }
@@ -99,4 +110,16 @@ pub(super) fn values_of<'t>(key: &'t str, text: &'t str) -> impl Iterator<Item =
     let fields = lines.filter_map(|line| line.split('#').next()).flat_map(|line| line.split(['{', ',', '}']));
     let bare = |word: &'t str| word.trim_matches([' ', '-', '"', '\'']);
     fields.filter_map(|field| field.split_once(':')).filter(move |(it, _)| bare(it) == key).map(move |(_, it)| bare(it))
+}
+
+/// What follows the beginning of a key wherever that is in no comment: the rest of its line, and the lines below it.
+pub(super) fn blocks_of<'t>(key: &'t str, text: &'t str) -> impl Iterator<Item = &'t str> {
+    text.match_indices(key).filter_map(move |(at, _)| {
+        let column = text.get(..at)?.rsplit('\n').next().filter(|line| !line.contains('#'))?.len();
+        let behind = text.get(at + key.len()..)?;
+        let mut lines = behind.split_inclusive('\n');
+        let is_inside =
+            |line: &&str| line.trim().is_empty() || line.trim_start().starts_with('#') || indentation(line) > column;
+        behind.get(..lines.next().into_iter().chain(lines.take_while(is_inside)).map(str::len).sum())
+    })
 }

@@ -29,7 +29,7 @@ pub fn group_of(api_version: &str) -> &str {
 /// Whether a group is not one of Kubernetes' own: some operator watches its kinds, and may make pods.
 pub fn is_custom(group: &str) -> bool {
     !(group.is_empty()
-        || group.ends_with(".k8s.io") && !group.ends_with(".x-k8s.io") && group != "metrics.k8s.io"
+        || group.ends_with(".k8s.io") && !group.ends_with("operator.k8s.io") && group != "metrics.k8s.io"
         || matches!(group, "apps" | "batch" | "policy" | "autoscaling" | "extensions" | "kustomize.config.k8s.io"))
 }
 

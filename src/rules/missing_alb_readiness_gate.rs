@@ -19,6 +19,8 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         .filter(|workload| cluster.strategy_of(*workload) != StrategyKind::BlueGreen)
         .filter_map(|workload| Some((workload, cluster.direct_targets(workload).find(|target| target.aws)?)))
         .collect();
+    let doubtful: Vec<_> =
+        cluster.all_workloads().filter(|workload| cluster.may_fail_health_check(*workload)).collect();
     for namespace in cluster.namespaces() {
         let labels = &namespace.object.metadata.labels;
         // An Ingress does not say which of the two controllers reads it.
@@ -40,7 +42,8 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
             .and_then(|label| label.value.place())
             .or_else(|| namespace.object.metadata.block.as_ref().map(|block| block.key))
             .unwrap_or_else(|| namespace.object.title());
-        let passes = !workloads.iter().any(|(workload, _)| cluster.may_fail_health_check(*workload));
+        // Those that lose nothing without a gate get one, too.
+        let passes = !doubtful.iter().any(|workload| cluster.is_in(*workload, namespace));
         let mut finding = Finding::at(
             place,
             format!(

@@ -64,6 +64,9 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
                 finding.help(advice).repair(repair)
             }
         };
+        if !quorum.arbiter && cluster.lacks_volumes_for(workload, members + 1) {
+            finding.help = finding.help.map(|help| format!("{help}; first add a PersistentVolume for the new pod"));
+        }
         if let Some(budget) = cluster.budget_too_loose_for(workload, members + 1).filter(|_| !quorum.arbiter) {
             let step = format!("make `maxUnavailable: 1` the only amount of {}", budget.title());
             finding.help = finding.help.map(|help| format!("{help}; then {step}, or it lets a majority go"));

@@ -42,6 +42,12 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
             finding.help = finding.help.map(|help| format!("{help}, here and in {}", route.title()));
             finding.repair = None;
         }
+        if let NearMiss::ObjectLabels(workload) = near
+            && workload.selector.as_ref().is_some_and(|own| !cluster.selects_only(workload, own))
+        {
+            let help = "select the labels of the pod template, once one of them tells its pods from those of others";
+            finding = finding.help(help).repair(None);
+        }
         // A StatefulSet had to name a Service, whether or not anybody calls it.
         let is_called = service.ports.is_empty() || !service.ports.iter().all(ServicePort::is_dummy);
         out.push(if is_called { finding } else { finding.severity(Severity::Info) });

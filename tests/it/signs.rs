@@ -1,6 +1,7 @@
 //! What the settings of other programs in a project change about its manifests.
 
 use crate::beside::first_finding;
+use crate::cli::{project, run};
 
 const TIDE: &str = "\
 apiVersion: apps/v1
@@ -306,5 +307,75 @@ fn a_kustomization_above_the_overlay_for_production_is_left_over() {
             ("k8s/overlays/production/kustomization.yaml", overlay),
         ];
         assert_eq!(first_finding("object-rejected", &files)["severity"], severity, "{overlay}{readme}");
+    }
+}
+
+#[test]
+fn the_proxies_of_a_recent_istio_outlast_their_pods() {
+    let tide = TIDE
+        .replace("sidecar.istio.io/nativeSidecar: 'false'", "proxy.istio.io/config: 'terminationDrainDuration: 5s'");
+    for settings in [
+        "kind: HelmRelease\nspec: {chart: {spec: {chart: istiod, version: 1.28.1}}}\n",
+        "kind: Application\nspec:\n  sources:\n    - {chart: other, targetRevision: 1.2.0}\n    - {chart: istiod, targetRevision: '1.28.*'}\n",
+        "releases: [{name: mesh, chart: istio/istiod, version: 1.28.0}]\n",
+        "apiVersion: install.istio.io/v1alpha1\nkind: IstioOperator\nspec:\n  tag: 1.28.0\n",
+    ] {
+        for (version, is_silent) in [("1.28", true), ("1.26", false)] {
+            let files = [("k8s/tide.yaml", &*tide), ("tools/own.yaml", &settings.replace("1.28", version))];
+            assert_eq!(first_finding("mesh-drain-shorter-than-prestop", &files).is_null(), is_silent, "{files:?}");
+        }
+    }
+}
+
+#[test]
+fn an_old_argo_rollouts_knows_no_sleep() {
+    let lines: Vec<&str> = TIDE.lines().filter(|line| !line.contains("lifecycle")).collect();
+    let rollout = lines.join("\n").replace("apps/v1", "argoproj.io/v1alpha1").replace("Deployment", "Rollout");
+    let rollout = rollout.replace("replicas: 1", "replicas: 3");
+    for (settings, old, new) in [
+        ("dependencies: [{name: argo-rollouts, repository: argo, version: V}]\n", "2.35.3", "2.36.0"),
+        ("urls: [https://github.com/argoproj/argo-rollouts/releases/download/V/install.yaml]\n", "v1.6.6", "v1.10.0"),
+    ] {
+        for (version, handler) in [(old, "{exec: "), (new, "{sleep: ")] {
+            let files = [("k8s/tide.yaml", &*rollout), ("tools/own.yaml", &settings.replace('V', version))];
+            let found = first_finding("missing-prestop-delay", &files);
+            assert!(found["help"].as_str().unwrap().contains(handler), "{version}: {found}");
+        }
+    }
+}
+
+#[test]
+fn argo_cd_ignores_replicas_in_all_applications_that_respect_that() {
+    let more = "apiVersion: autoscaling/v2\nkind: HorizontalPodAutoscaler\nmetadata: {name: tide}\n\
+                spec: {maxReplicas: 5, scaleTargetRef: {apiVersion: apps/v1, kind: Deployment, name: tide}}\n";
+    let settings = "apiVersion: argoproj.io/v1alpha1\nkind: Application\nmetadata: {name: tide}\n\
+                    spec: {source: {path: k8s}, syncPolicy: {syncOptions: [RespectIgnoreDifferences=true]}}\n---\n\
+                    apiVersion: v1\nkind: ConfigMap\nmetadata: {name: argocd-cm}\ndata:\n  \
+                    resource.customizations.ignoreDifferences.apps_Deployment: |\n    jsonPointers:\n    - /spec/replicas\n";
+    for change in [("=true", "=false"), ("_Deployment", "_StatefulSet"), ("/replicas", "/paused")] {
+        assert_silenced("replicas-fight-autoscaler", more, settings, change);
+    }
+}
+
+#[test]
+fn a_pipeline_that_applies_on_the_server_cannot_change_to_recreate() {
+    let redis = TIDE
+        .replace("registry.example.com/tide:1.4", "redis:7\n          volumeMounts: [{name: data, mountPath: /data}]")
+        .replace("      containers:", "      volumes: [{name: data, hostPath: {path: /srv/tide}}]\n      containers:");
+    for (option, is_said) in [("--server-side", true), ("--wait", false)] {
+        let script = format!("kubectl apply -f k8s {option}\n");
+        let found = first_finding("shared-data-folder", &[("k8s/tide.yaml", &redis), ("deploy.sh", &script)]);
+        assert_eq!(found["help"].as_str().unwrap().contains(" patch "), is_said, "{found}");
+    }
+}
+
+#[test]
+fn no_fix_adds_a_budget_beside_one_of_terraform() {
+    let several = TIDE.replace("replicas: 1", "replicas: 3");
+    for (resource, is_added) in [("pod_disruption_budget_v1", false), ("config_map", true)] {
+        let block = format!("resource \"kubernetes_{resource}\" \"tide\" {{\n}}\n");
+        let folder = project(&[("k8s/tide.yaml", &several), ("infra/main.tf", &block)]);
+        let (_, diff, _) = run(&folder, &["--diff", "--unsafe-fixes", "--select", "missing-pdb"]);
+        assert_eq!(diff.contains("PodDisruptionBudget"), is_added, "{resource}");
     }
 }

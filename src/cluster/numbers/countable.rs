@@ -18,7 +18,7 @@ pub enum Uncountable<'c> {
 impl Cluster<'_> {
     /// Whether `maxUnavailable` works for a budget: it needs a number of pods, which their controller has to tell.
     pub fn counts_pods(&self, budget: Of<'_, Budget>) -> bool {
-        !self.workloads_of_budget(budget).any(has_no_scale)
+        !self.workloads_of_budget(budget).any(has_no_scale) && !self.guards_passing_strangers(budget)
     }
 
     /// How a budget comes to let one pod go at a time.

@@ -94,6 +94,8 @@ struct OwnDelay {
     but: Option<String>,
     #[serde(default)]
     time: Option<TimeFormat>,
+    #[serde(default)]
+    at_most: bool,
     #[expect(dead_code, reason = "for readers of the list")]
     source: String,
 }
@@ -128,6 +130,12 @@ impl OwnDelay {
 /// The times that a container's flags and variables name for staying on after the stop signal, with their places.
 pub(super) fn own_delays(container: ContainerRef<'_>) -> impl Iterator<Item = (Duration, Span)> {
     told_delays(container).filter_map(|(row, time, place)| Some((row.time?.read(time?)?, place)))
+}
+
+/// Whether it is only told to wait for the connections that are open.
+pub(super) fn stays_only_in_use(container: ContainerRef<'_>) -> bool {
+    let mut told = told_delays(container).peekable();
+    told.peek().is_some() && told.all(|(row, ..)| row.at_most)
 }
 
 /// The flags and variables that tell a container's program to stay on after the stop signal, with their values.

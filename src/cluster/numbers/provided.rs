@@ -153,6 +153,17 @@ impl Cluster<'_> {
         })
     }
 
+    /// Whether the project has fewer volumes for the claims of a StatefulSet than so many pods need, and nothing that makes more.
+    pub fn lacks_volumes_for(&self, workload: WorkloadRef<'_>, pods: i64) -> bool {
+        let provided = &self.owner.provided;
+        workload.claim_classes.iter().filter_map(Field::known).any(|class| {
+            provided
+                .get(By::Stock, class)
+                .is_some_and(|stock| i64::try_from(stock.count).is_ok_and(|count| count < pods))
+                && provided.get(By::Class, class).is_none_or(|maker| maker.of_node)
+        })
+    }
+
     /// Whether a container of a workload may use a claim that is among its volumes.
     fn mounts(&self, workload: WorkloadRef<'_>, held: HeldClaim<'_>) -> bool {
         let Some(PodTemplate { spec, .. }) = self.template_of(workload) else { return true };

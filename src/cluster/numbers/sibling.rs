@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use super::own_delay::own_delays;
+use super::own_delay::{own_delays, stays_only_in_use};
 use crate::cluster::platform::data::{CONSOLES, holds};
 use crate::cluster::platform::image::{is_gateway_proxy, is_sidecar, only_follows, serves_others, watches};
 use crate::cluster::platform::workers::only_fetches;
@@ -95,7 +95,8 @@ impl Cluster<'_> {
             && !only_fetches(container)
     }
 
-    /// The siblings that a container may need, and that would stop before it if it waited for so long.
+    /// The siblings that a container may need, and that would stop before it if it waited for so long, or too soon
+    /// after it.
     pub(in crate::cluster) fn gone_before<'c>(
         &'c self,
         container: ContainerRef<'c>,
@@ -104,8 +105,27 @@ impl Cluster<'_> {
         let siblings = self.containers(container.workload).filter(move |sibling| sibling.index != container.index);
         siblings.filter(move |sibling| match self.hook_of(*sibling).filter(|hook| hook.ineffective.is_some()) {
             Some(_) => self.serves_siblings(*sibling),
-            None => self.lead_over(*sibling, container).is_none() && self.leaves_before(*sibling, delay).is_some(),
+            None => {
+                let due = delay.max(self.due_by_flags(*sibling, container, delay).unwrap_or_default());
+                self.lead_over(*sibling, container).is_none() && self.leaves_before(*sibling, due).is_some()
+            }
         })
+    }
+
+    /// For how long a sibling without a hook has to stay, whose flags let it outlast a container so far.
+    fn due_by_flags(
+        &self,
+        sibling: ContainerRef<'_>,
+        container: ContainerRef<'_>,
+        delay: Duration,
+    ) -> Option<Duration> {
+        let stays = self.stays_for(sibling).filter(|_| !self.has_hook(sibling) && self.is_exposed(container))?;
+        if stays_only_in_use(sibling) {
+            return Some(Duration::MAX);
+        }
+        let lead = stays.saturating_sub(self.serves_for(container).unwrap_or_default());
+        (!lead.is_zero())
+            .then(|| Duration::from_secs(keeping_lead(whole_seconds(delay), whole_seconds(lead)).unsigned_abs()))
     }
 
     /// Whether the hook of a sibling that a container may need stops it before a delay is over, however long it goes on.
@@ -123,10 +143,8 @@ impl Cluster<'_> {
         container: ContainerRef<'c>,
         delay: i64,
     ) -> impl Iterator<Item = (ContainerRef<'c>, i64)> {
-        /// How much of a lead is kept, for the requests that are open when the container is told to stop.
-        const LEAD: i64 = 15;
         self.containers(container.workload).filter_map(move |sibling| {
-            let due = delay.saturating_add(self.lead_over(sibling, container)?.min(LEAD));
+            let due = keeping_lead(delay, self.lead_over(sibling, container)?);
             (self.serves_for(sibling).map(whole_seconds)? < due).then_some((sibling, due))
         })
     }
@@ -220,6 +238,13 @@ impl Cluster<'_> {
             None => (!self.delays_itself(container)).then_some(Duration::ZERO),
         }
     }
+}
+
+/// For how long something has to stay beside a delay, that has been there for some seconds longer so far.
+pub(in crate::cluster) fn keeping_lead(delay: i64, lead: i64) -> i64 {
+    /// How much of a lead is kept, for the requests that are open when the container is told to stop.
+    const LEAD: i64 = 15;
+    delay.saturating_add(lead.clamp(0, LEAD))
 }
 
 /// Whether other containers or clients may send their work to a port: it is not one for metrics, health or debugging.

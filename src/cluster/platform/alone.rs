@@ -285,6 +285,12 @@ fn has_part(name: &str, words: &[&str]) -> bool {
 fn sign_in_variable(name: &str, value: &str) -> Option<&'static str> {
     match (name, value) {
         ("SESSION_DRIVER", "file") => Some("each of its pods has sessions of its own"),
+        ("FILESYSTEM_DISK" | "FILESYSTEM_DRIVER", "local" | "public") => {
+            Some("each of its pods may have uploads of its own")
+        }
+        (name, id) if name.ends_with("GROUP_INSTANCE_ID") && !id.is_empty() && !id.contains('$') => {
+            Some("Kafka keeps one consumer for each instance's id")
+        }
         ("SPARK_MODE", "master") => Some("without ZooKeeper each Spark master leads a cluster"),
         ("MQTT_CLIENT_ID", id) if !id.contains('$') => Some("a broker keeps one connection for each client's id"),
         _ if is_on(value) && has_part(name, CLOCKS) && !has_part(name, WITHOUT) => {
@@ -443,7 +449,7 @@ pub(super) fn is_in_front(container: &Container) -> bool {
 /// Whether an annotation gives a pod its address, by Calico, Kube-OVN or Multus.
 fn is_address(key: &str, value: &str) -> bool {
     key.starts_with("cni.projectcalico.org/ipAddrs")
-        || key == "ovn.kubernetes.io/ip_address"
+        || ["ovn.kubernetes.io/ip_address", "ovn.kubernetes.io/ip_pool"].contains(&key) && value.contains(['.', ':'])
         || key == "k8s.v1.cni.cncf.io/networks" && ["\"ips\"", "\"mac\""].iter().any(|field| value.contains(field))
 }
 

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use super::deaf::Interpreter;
 use super::own_image::OwnImages;
-use crate::cluster::{Cluster, ContainerRef, Image};
+use crate::cluster::{Cluster, ContainerRef, Image, WorkloadRef};
 use crate::model::{Container, Object};
 use crate::source::Source;
 
@@ -160,6 +160,13 @@ impl Repositories {
         folders.iter().flat_map(|commands| commands.iter()).find(|it| is_it(it)).map(|it| it.file.clone())
     }
 
+    /// The nearest one that may apply it on the server. Definitions and what others publish are often applied so alone.
+    pub(crate) fn server_side_script(&self, location: &str) -> Option<String> {
+        self.script_with(location, |line| {
+            line.contains("--server-side") && !line.contains("://") && !line.contains("crd")
+        })
+    }
+
     /// Whether a pipeline above a manifest applies something of the project to a cluster.
     pub(crate) fn deploys(&self, location: &str) -> bool {
         const PIPELINES: &[&str] = &[
@@ -259,6 +266,12 @@ impl Cluster<'_> {
     pub(in crate::cluster) fn too_old_for(&self, object: &Object) -> Option<TooOld> {
         let found = (self.beside.as_ref()?.repositories.old_cluster)(self.location_of(object)?);
         found.filter(|it| *it == TooOld::Webhook || !self.names_version)
+    }
+
+    /// Whether a script or a pipeline may apply a workload on the server.
+    pub(in crate::cluster) fn is_applied_on_server(&self, workload: WorkloadRef<'_>) -> bool {
+        let both = self.beside.as_ref().zip(self.location_of(workload.object));
+        both.is_some_and(|(beside, location)| beside.repositories.server_side_script(location).is_some())
     }
 
     pub(super) fn read(&self, repository: &Repository, path: &str) -> Option<String> {

@@ -75,7 +75,9 @@ impl Cluster<'_> {
 
     /// Whether a container may get the kubelet's own `sleep`, for which an old cluster would refuse its pods.
     pub(in crate::cluster) fn may_sleep(&self, container: ContainerRef<'_>) -> bool {
-        self.may_use(Feature::NativeSleep) && self.too_old_for(container.workload.object).is_none()
+        self.may_use(Feature::NativeSleep)
+            && self.too_old_for(container.workload.object).is_none()
+            && !self.is_of_old_rollouts(container.workload)
     }
 
     /// Whether that patch release has it, or some if none is named.

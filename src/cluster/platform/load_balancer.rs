@@ -96,6 +96,10 @@ impl Cluster<'_> {
             let page = said("healthcheck-path").unwrap_or("/");
             let protocol = said("healthcheck-protocol").or_else(|| said("backend-protocol")).unwrap_or("HTTP");
             let checked = said("healthcheck-port").filter(|port| *port != "traffic-port");
+            // A probe that passes has mostly had this answer.
+            if said("success-codes").is_some_and(|codes| !codes.contains("200") && protocol != "GRPC") {
+                return true;
+            }
             !self.containers(workload).any(|container| {
                 let gets_traffic = |port: &PortRef| {
                     let mut targets = target.service.ports.iter().filter_map(ServicePort::target_port);

@@ -4,13 +4,13 @@
 use std::time::Duration;
 
 use super::load_balancer::value_is;
-use crate::cluster::signs::values_of;
-use crate::cluster::{Cluster, ContainerRef, Feature, Grace, WorkloadRef};
+use crate::cluster::numbers::sibling::keeping_lead;
+use crate::cluster::signs::{blocks_of, values_of};
+use crate::cluster::{Cluster, ContainerRef, Feature, Grace, WorkloadRef, whole_seconds};
 use crate::model::{Labels, PodTemplate, WorkloadKind};
 use crate::policy::Version;
 use crate::repair::Repair;
 use crate::source::Span;
-use crate::yaml::indentation;
 
 /// Istio's proxy in a regular container: it drains from its SIGTERM on, for 5 s unless told otherwise.
 /// Source: istio/api `mesh/v1alpha1/proxy.proto`, `termination_drain_duration`.
@@ -56,26 +56,16 @@ impl MeshDefault {
     /// What `defaultConfig` says in an `IstioOperator`, the values of istiod's chart, or its ConfigMap.
     pub(in crate::cluster) fn of(text: &str) -> Option<Self> {
         const KEY: &str = "defaultConfig:";
-        let written = || {
-            text.match_indices(KEY)
-                .filter_map(|(at, _)| Self::between(text.get(..at)?, text.get(at + KEY.len()..)?))
-                .min()
-        };
+        let written = || blocks_of(KEY, text).filter_map(Self::told_by).min();
         let installs = || text.contains("\nkind: IstioOperator") && !text.contains("profile: empty");
         text.contains(KEY).then(written).flatten().or_else(|| installs().then_some(Self::Drains(ISTIO_DRAIN)))
     }
 
-    /// What is below the key between two texts.
-    fn between(before: &str, behind: &str) -> Option<Self> {
-        let column = before.rsplit('\n').next().filter(|line| !line.contains('#'))?.len();
-        let mut lines = behind.split_inclusive('\n');
-        let is_inside =
-            |line: &&str| line.trim().is_empty() || line.trim_start().starts_with('#') || indentation(line) > column;
-        let config: String = lines.next().into_iter().chain(lines.take_while(is_inside)).collect();
-        if values_of("EXIT_ON_ZERO_ACTIVE_CONNECTIONS", &config).any(|it| it == "true") {
+    fn told_by(config: &str) -> Option<Self> {
+        if values_of("EXIT_ON_ZERO_ACTIVE_CONNECTIONS", config).any(|it| it == "true") {
             return Some(Self::Waits);
         }
-        values_of("terminationDrainDuration", &config).find(|it| !it.is_empty()).and_then(go_duration).map(Self::Drains)
+        values_of("terminationDrainDuration", config).find(|it| !it.is_empty()).and_then(go_duration).map(Self::Drains)
     }
 }
 
@@ -166,21 +156,34 @@ impl Cluster<'_> {
     }
 
     /// A repair that makes a container wait, and with it Dapr's sidecar. What other proxies do depends on their version.
-    pub(in crate::cluster) fn with_proxy(&self, repair: Repair, workload: WorkloadRef<'_>, delay: i64) -> Repair {
-        let time = Duration::from_secs(delay.unsigned_abs());
-        let Some(drain) = self.proxy_drains(workload).filter(|drain| drain.serves < time).last() else { return repair };
+    pub(in crate::cluster) fn with_proxy(&self, repair: Repair, container: ContainerRef<'_>, delay: i64) -> Repair {
+        let workload = container.workload;
+        let Some(drain) = self.proxies_caught_up(container, delay).last() else { return repair };
         let repair = repair.risky_if(true);
         let annotations = self.template_of(workload).and_then(|template| template.annotations.block.as_ref());
-        let Some(annotations) = annotations.filter(|_| drain.mesh == Mesh::Dapr) else { return repair };
-        repair.set(annotations.span, &[DAPR_BLOCK], format!("{}s", self.due_proxy_time(workload, drain.mesh, delay)))
+        let due = self.due_proxy_time(workload, drain.mesh, delay);
+        match annotations.filter(|_| drain.mesh == Mesh::Dapr && whole_seconds(drain.serves) < due) {
+            Some(annotations) => repair.set(annotations.span, &[DAPR_BLOCK], format!("{due}s")),
+            None => repair,
+        }
     }
 
-    /// What to write to delay the stop signal of a container, and that of the mesh's proxy beside it, which would be gone before
-    /// the delay is over.
+    /// The proxies that would be gone before a container that waits for so long, or hardly outlast it any more.
+    fn proxies_caught_up(&self, container: ContainerRef<'_>, delay: i64) -> impl Iterator<Item = ProxyDrain> {
+        let so_far = self.serves_for(container).map_or(0, whole_seconds);
+        self.proxy_drains(container.workload).filter(move |drain| {
+            let serves = whole_seconds(drain.serves);
+            serves < keeping_lead(delay, serves.saturating_sub(so_far))
+        })
+    }
+
+    /// What to write to delay the stop signal of a container, and that of the mesh's proxy beside it, which would be gone too
+    /// soon then.
     pub fn delay_advice_with_proxy(&self, container: ContainerRef<'_>) -> String {
         let delay = self.due_delay(container);
-        let short =
-            self.proxy_drains(container.workload).filter(|it| it.serves < Duration::from_secs(delay.unsigned_abs()));
+        let short = self
+            .proxies_caught_up(container, delay)
+            .filter(|it| whole_seconds(it.serves) < self.due_proxy_time(container.workload, it.mesh, delay));
         short.fold(self.delay_advice(container), |advice, drain| {
             let more = self.drain_advice(container.workload, drain.mesh, delay);
             match drain.until {
@@ -234,7 +237,7 @@ impl Cluster<'_> {
             return None;
         }
         let is_regular = asked(annotations, "sidecar.istio.io/nativeSidecar", "false");
-        let version = istio_version(template, of_namespace("istio.io/rev"));
+        let version = istio_version(template, of_namespace("istio.io/rev")).or(self.owner.installed.istio);
         let may_be_native = self.kubernetes() >= ISTIO_NATIVE && !is_regular && version.is_none_or(|minor| minor >= 27);
         if may_be_native && version.is_some() && !is_gateway {
             return None;
@@ -262,10 +265,11 @@ impl Cluster<'_> {
             labels.get(inject).filter(|label| label.value.known().is_some_and(|value| value == "true"))
         });
         let asks = asks.or_else(|| template.labels.get("istio.io/rev").filter(|_| !is_gateway));
-        let is_for_all = of_namespace("istio-injection") == Some("enabled");
+        let is_for_all = of_namespace("istio-injection") == Some("enabled") || of_namespace("istio.io/rev").is_some();
         let asks = asks.or_else(|| annotations.get("sidecar.istio.io/nativeSidecar").filter(|_| is_for_all));
         let unread = unread(workload, ISTIO_CONFIG, &["terminationDrainDuration", "EXIT_ON_ZERO_ACTIVE_CONNECTIONS"]);
-        let place = unread.or_else(|| asks.filter(|_| !may_be_native)?.value.place())?;
+        let by_version = || (is_for_all && version.is_some() && !is_gateway).then(|| workload.object.title());
+        let place = unread.or_else(|| asks.filter(|_| !may_be_native)?.value.place()).or_else(by_version)?;
         Some(ProxyDrain { until, is_regular, ..ProxyDrain::by_default(Mesh::Istio, serves, place, unread.is_some()) })
     }
 

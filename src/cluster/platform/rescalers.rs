@@ -1,7 +1,7 @@
-//! Programs that decide about replicas while they apply a manifest, and whose work is not built here: ytt, Garden, Karmada
-//! and kapp.
+//! Programs that decide about replicas while they apply a manifest, and whose work is not built here: ytt, Garden, Karmada,
+//! kapp, and Argo CD by its own settings.
 
-use crate::cluster::signs::values_of;
+use crate::cluster::signs::{blocks_of, values_of};
 use crate::cluster::{Cluster, WorkloadRef};
 use crate::source::{SourceId, to_u32};
 use crate::yaml::{self, Node, Value};
@@ -21,6 +21,8 @@ enum Effect {
     Writes(Option<i64>),
     /// It leaves the number that they have in the cluster.
     Leaves,
+    /// The same, in the applications that respect what Argo CD ignores.
+    Ignores,
 }
 
 impl Cluster<'_> {
@@ -32,6 +34,12 @@ impl Cluster<'_> {
     /// Whether its own number only counts when it is created.
     pub(in crate::cluster) fn is_rebased(&self, workload: WorkloadRef<'_>) -> bool {
         self.effects_on(workload).any(|it| it == Effect::Leaves)
+            || self.is_ignored_by_all(workload) && self.is_synced(workload, |sync| sync.respects)
+    }
+
+    /// Whether Argo CD ignores its number in all applications.
+    pub(in crate::cluster) fn is_ignored_by_all(&self, workload: WorkloadRef<'_>) -> bool {
+        self.effects_on(workload).any(|it| it == Effect::Ignores)
     }
 
     fn effects_on(&self, WorkloadRef { object, .. }: WorkloadRef<'_>) -> impl Iterator<Item = Effect> {
@@ -56,7 +64,20 @@ impl Rescaler {
             Self::of(above.find(|it| it.starts_with(OVERLAY)), text.get(range.start as usize..range.end as usize)?)
         });
         // Nothing tells to which files a patch for all is applied.
-        all.flatten().filter(|it| it.effect == Effect::Leaves || !it.names.is_empty())
+        all.flatten().filter(|it| it.effect == Effect::Leaves || !it.names.is_empty()).chain(Self::of_argo_cd(text))
+    }
+
+    /// What `argocd-cm` says, or the values that it is made of. Source: argo-cd `util/argo/diff/ignore.go`.
+    fn of_argo_cd(text: &str) -> impl Iterator<Item = Self> {
+        const KEY: &str = "resource.customizations.ignoreDifferences.";
+        text.contains(KEY).then(|| blocks_of(KEY, text)).into_iter().flatten().filter_map(|block| {
+            let (kind, fields) = block.split_once(':')?;
+            let mut items = fields.lines().map(|line| line.trim_matches([' ', '-', '"', '\'', '\r']));
+            let kinds = if kind == "all" { Vec::new() } else { vec![kind.rsplit('_').next()?.to_owned()] };
+            items
+                .any(|item| ["/spec/replicas", ".spec.replicas", "kube-controller-manager"].contains(&item))
+                .then_some(Self { effect: Effect::Ignores, kinds, names: Vec::new(), namespaces: Vec::new() })
+        })
     }
 
     /// Sources: <https://carvel.dev/ytt/docs/latest/ytt-overlays/>, <https://carvel.dev/kapp/docs/latest/hpa-deployment-rebase/>,

@@ -41,19 +41,23 @@ impl LostPort<'_> {
             Some(name) => name.split('-').any(|part| ["https", "ssl", "tls"].contains(&part)),
             None => matches!(port.port.known(), Some(443 | 8443)),
         };
-        let mut annotations = self.route.object.metadata.annotations.entries.iter();
         ["Ingress", "HTTPRoute", "HTTPProxy", "IngressRoute"].contains(&self.route.object.kind.value.as_str())
             && self.meant.is_some_and(is_for_tls)
-            && !annotations.any(|it| it.key.ends_with("/backend-protocol") || it.key.ends_with("/ssl-passthrough"))
+            && self.told_protocol().is_none()
     }
 
     /// What the route's controller is told to speak, where the port that is meant seems to expect plain HTTP.
     pub fn unexpected_protocol(&self) -> Option<&str> {
         let is_plain = |port: &ServicePort| port.name.known().map_or(port.port.known() == Some(&80), |it| it == "http");
         self.meant.filter(|port| is_plain(port) && port.target_port().as_ref() != Some(&self.port.value))?;
+        self.told_protocol()
+    }
+
+    /// What the route's controller is told to speak in place of plain HTTP.
+    fn told_protocol(&self) -> Option<&str> {
         self.route.object.metadata.annotations.entries.iter().find_map(|it| {
-            let value = it.value.known()?.as_str();
-            let passes_tls = it.key.ends_with("/ssl-passthrough") && value == "true";
+            let value = it.value.known().map_or("another protocol", String::as_str);
+            let passes_tls = it.key.ends_with("/ssl-passthrough") && value != "false";
             let is_other = it.key.ends_with("/backend-protocol") && !["HTTP", "AUTO_HTTP"].contains(&value);
             passes_tls.then_some("TLS").or(is_other.then_some(value))
         })

@@ -7,6 +7,7 @@ use foldhash::HashMap;
 use super::purpose::{Purpose, Purposes};
 use crate::cluster::{Cluster, WorkloadRef};
 use crate::model::{Body, Object};
+use crate::source::Span;
 
 /// The least that quotas allow of each of `spec.hard`, in thousandths.
 pub(in crate::cluster) type Allowed = HashMap<String, i64>;
@@ -17,18 +18,15 @@ pub(in crate::cluster) struct Quotas(Arc<HashMap<String, Allowed>>);
 
 impl Quotas {
     /// As a quota says itself, or the kustomization of its folder.
-    pub(in crate::cluster) fn of(objects: &[&Object], purposes: &Purposes) -> Self {
-        let by_folder: HashMap<&str, &str> = objects
-            .iter()
-            .filter_map(|object| match &object.body {
-                Body::Kustomization(body) => Some((purposes.folder(object.span), body.namespace.known()?.as_str())),
-                _ => None,
-            })
-            .collect();
+    pub(in crate::cluster) fn of<'o>(
+        objects: &[&'o Object],
+        purposes: &Purposes,
+        namespace_at: impl Fn(Span) -> Option<&'o str>,
+    ) -> Self {
         let mut all: HashMap<String, Allowed> = HashMap::default();
         for object in objects {
             let Body::Quota(quota) = &object.body else { continue };
-            let namespaces = object.namespace().into_iter().chain(by_folder.get(purposes.folder(object.span)).copied());
+            let namespaces = object.namespace().into_iter().chain(namespace_at(object.span));
             let purpose = purposes.of_file(object.span);
             let limits = if purpose == Purpose::Use && !quota.is_scoped { quota.hard.as_slice() } else { &[] };
             for namespace in namespaces.filter(|_| purpose < Purpose::Aside) {

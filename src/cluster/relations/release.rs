@@ -173,6 +173,7 @@ impl Cluster<'_> {
         // A name that is filled in may be another one for each release.
         names.next().is_some_and(|first| first.is_empty() || names.any(|other| other != first))
             || self.has_job_maker_near(service.object)
+            || self.strangers(service.object, &rest).next().is_some()
             || self.has_unread_pods(service.object)
     }
 

@@ -48,14 +48,14 @@ impl Cluster<'_> {
         let on_server: Vec<&ArgoSync> = self.syncs_of(workload).iter().filter(|sync| sync.is_on_server).collect();
         ArgoSync::applies_on_server(self.syncs_of(workload), Some(workload.object)).then(|| ServerSideApplier::ArgoCd {
             // Which of them has the workload is not always written.
-            ignores_replicas: on_server.iter().all(|sync| ignores_replicas(sync, workload)),
+            ignores_replicas: on_server.iter().all(|sync| self.ignores_replicas(sync, workload)),
             respects_ignored: on_server.iter().all(|sync| sync.respects),
         })
     }
 
     /// Whether Argo CD is told to ignore a workload's number of replicas, and writes it all the same with each sync.
     pub fn ignores_in_vain(&self, workload: WorkloadRef<'_>) -> bool {
-        self.is_synced(workload, |sync| !sync.respects && ignores_replicas(sync, workload))
+        self.is_synced(workload, |sync| !sync.respects && self.ignores_replicas(sync, workload))
     }
 
     /// Whether `RespectIgnoreDifferences=true` would keep all changes of some list from the cluster, in a workload's application.
@@ -74,15 +74,15 @@ impl Cluster<'_> {
         self.own_syncs.contains_key(&workload.id)
     }
 
-    fn is_synced(&self, workload: WorkloadRef<'_>, so: impl Fn(&ArgoSync) -> bool) -> bool {
+    pub(in crate::cluster) fn is_synced(&self, workload: WorkloadRef<'_>, so: impl Fn(&ArgoSync) -> bool) -> bool {
         match self.own_syncs.get(&workload.id) {
             Some(own) => own.iter().any(so),
             // Any of them may be the one.
             None => !self.owner.syncs.is_empty() && self.owner.syncs.iter().all(so),
         }
     }
-}
 
-fn ignores_replicas(sync: &ArgoSync, workload: WorkloadRef<'_>) -> bool {
-    sync.ignores.iter().any(|ignored| ignored.has(workload.object))
+    fn ignores_replicas(&self, sync: &ArgoSync, workload: WorkloadRef<'_>) -> bool {
+        sync.ignores.iter().any(|ignored| ignored.has(workload.object)) || self.is_ignored_by_all(workload)
+    }
 }

@@ -5,6 +5,7 @@ use foldhash::HashMap;
 use super::missed_target::is_to_be_replaced;
 use super::near_miss::without_kind;
 use super::select::{Match, matches};
+use super::strangers::JOB_MAKERS;
 use crate::cluster::platform::flagger::PRIMARY;
 use crate::cluster::platform::run_time::may_come_later;
 use crate::cluster::{Cluster, Distance, NearMiss, WorkloadRef};
@@ -14,9 +15,6 @@ use crate::source::Span;
 /// Kinds that make pods.
 pub(super) const MAKERS: &[&str] =
     &["Deployment", "StatefulSet", "DaemonSet", "ReplicaSet", "Rollout", "Pod", "Job", "CronJob"];
-
-/// Kinds of KEDA, Argo Workflows and Ray whose pods end by themselves, and have no owner with a `scale`.
-const JOB_MAKERS: &[&str] = &["CronWorkflow", "RayJob", "ScaledJob", "Workflow", "WorkflowTemplate"];
 
 /// Kinds of KubeVirt and Istio for machines that a Service selects as it does pods.
 const MACHINES: [&str; 4] = ["VirtualMachine", "VirtualMachineInstance", "WorkloadEntry", "WorkloadGroup"];
@@ -71,9 +69,10 @@ impl Cluster<'_> {
         self.unread_near(from, MAKERS).any(keeps_running)
     }
 
-    /// Whether a custom resource beside an object makes pods for pieces of work. Their labels are not read.
+    /// Whether a custom resource or a template beside an object makes pods for pieces of work, with whatever labels.
     pub(in crate::cluster) fn has_job_maker_near(&self, from: &Object) -> bool {
         self.has_custom_resource_near(from, |it| JOB_MAKERS.contains(&it.kind.as_str()))
+            || self.unread_near(from, &["CronJob", "Job"]).any(|it| self.share_namespace(it, from))
     }
 
     /// Whether the own selector of a workload nearby asks for the same as another one, and the labels of its pods are what is

@@ -1,6 +1,7 @@
 //! How pods get a budget that lets one of them go at a time.
 
 use super::plain_labels;
+use super::stalls::with_step;
 use crate::cluster::numbers::arithmetic::{Round, resolve};
 use crate::cluster::numbers::rollout::DEFAULT_PERCENT;
 use crate::cluster::platform::flagger::PRIMARY;
@@ -20,7 +21,8 @@ impl Cluster<'_> {
     /// The same, once a spread constraint no longer keeps its pods from other nodes.
     pub fn guard_once_free(&self, workload: WorkloadRef<'_>, freed: &SpreadConstraint) -> (String, Option<Repair>) {
         let is_the_last = self.stalling_constraints(workload).all(|other| std::ptr::eq(other, freed));
-        if is_the_last && !self.may_ask_for_lead(workload) { self.plain_guard(workload) } else { self.guard(workload) }
+        let step = if is_the_last { self.step_for_lead(workload) } else { self.step_before_budget(workload) };
+        with_step(self.plain_guard(workload), step)
     }
 
     fn plain_guard(&self, workload: WorkloadRef<'_>) -> (String, Option<Repair>) {
@@ -47,7 +49,7 @@ impl Cluster<'_> {
         if self.has_canary(workload.object, workload.object.name()) {
             return (format!("{help} as Flagger labels those that serve, with `{PRIMARY}` behind the name"), None);
         }
-        let mut selected = workload.body.selector.iter().flat_map(|it| self.neighbours_selected(workload.object, it));
+        let selected = workload.body.selector.iter().flat_map(|it| self.neighbours_selected(workload.object, it));
         // A canary with a narrower selector is advised to get one.
         let terms = |it: WorkloadRef<'_>| it.body.selector.as_ref().map(|selector| selector.wanted().count());
         let gets_one =
@@ -56,17 +58,16 @@ impl Cluster<'_> {
             other.object.name() != workload.object.name()
                 && (self.budgets_of(other).next().is_some() || gets_one(other))
         };
-        if let Some((other, ..)) = selected.find(|(other, ..)| other.is_job() || has_own(*other)) {
-            let harm =
-                if other.is_job() { "with them it allows no eviction" } else { "under two budgets no pod may go" };
-            return (
-                format!("{help}, by a label that those of {} lack, if need be a new one: {harm}", other.title()),
-                None,
-            );
+        let other = selected.map(|(other, ..)| other).find(|other| other.is_job() || has_own(*other));
+        let of_jobs =
+            || self.has_job_maker_near(workload.object).then(|| "the jobs and workflows beside it".to_owned());
+        if let Some(whose) = other.map(|it| it.title()).or_else(of_jobs) {
+            let is_twice = other.is_some_and(|it| !it.is_job());
+            let harm = if is_twice { "under two budgets no pod may go" } else { "with them it allows no eviction" };
+            return (format!("{help}, {}", by_other_label(&whose, harm)), None);
         }
-        if self.has_job_maker_near(workload.object) {
-            let harm = "with them it allows no eviction";
-            return (format!("{help}, by a label that those of the jobs and workflows beside it lack: {harm}"), None);
+        if let Some(step) = self.step_for_strangers(workload) {
+            return (format!("{help}, {step}"), None);
         }
         if let Some(room) = self.room_for_budget(workload) {
             return (format!("{help}, once {room}"), None);
@@ -152,7 +153,7 @@ impl Cluster<'_> {
         // other versions, which have budgets of their own.
         let is_version = |word: &str| word.strip_prefix('v').is_some_and(|number| number.parse::<u32>().is_ok());
         let is_one_of_several = workload.object.name().split(['-', '.']).any(is_version);
-        let lasting = Some(lasting(selector)).filter(|it| !is_one_of_several && !self.selects_others(workload, it));
+        let lasting = Some(lasting(selector)).filter(|it| !is_one_of_several && self.selects_only(workload, it));
         let labels = lasting.as_ref().and_then(plain_labels).unwrap_or(written);
         let mut metadata = vec![("name".to_owned(), Value::from(name))];
         metadata.extend(workload.object.namespace().map(|namespace| ("namespace".to_owned(), namespace.into())));
@@ -196,4 +197,20 @@ impl Cluster<'_> {
     pub(super) fn selects_others(&self, workload: WorkloadRef<'_>, selector: &Selector) -> bool {
         self.neighbours_selected(workload.object, selector).any(|(other, ..)| !other.is_called_as(workload))
     }
+
+    /// Whether it matches no pods of operators either, nor of Jobs elsewhere.
+    pub(crate) fn selects_only(&self, workload: WorkloadRef<'_>, selector: &Selector) -> bool {
+        !self.selects_others(workload, selector) && self.strangers(workload.object, selector).next().is_none()
+    }
+
+    /// How a budget for the pods of a workload leaves out those of an operator, or of a Job elsewhere.
+    pub(super) fn step_for_strangers(&self, workload: WorkloadRef<'_>) -> Option<String> {
+        let stranger = self.strangers(workload.object, workload.body.selector.as_ref()?).next()?;
+        Some(by_other_label(&stranger.title, stranger.harm()))
+    }
+}
+
+/// How a budget leaves out the pods of something else, and why.
+fn by_other_label(whose: &str, harm: &str) -> String {
+    format!("by a label that those of {whose} lack, if need be a new one: {harm}")
 }

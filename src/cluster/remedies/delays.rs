@@ -189,8 +189,11 @@ impl Cluster<'_> {
     fn advise_delay(&self, container: ContainerRef<'_>, delay: i64) -> String {
         // The kubelet's own `sleep` needs no binary in the image.
         let is_native = self.may_sleep(container);
-        let is_dropped = self.too_old_for(container.workload.object) == Some(TooOld::Webhook);
-        let is_later = !is_native && !is_dropped && self.lacks_sleep(container);
+        let dropper = match self.too_old_for(container.workload.object) {
+            Some(TooOld::Webhook) => Some("CAST AI's webhook may drop"),
+            _ => self.is_of_old_rollouts(container.workload).then_some("Argo Rollouts before 1.7 drops"),
+        };
+        let is_later = !is_native && dropper.is_none() && self.lacks_sleep(container);
         let hook = if is_later || is_native {
             format!("{{preStop: {{sleep: {{seconds: {delay}}}}}}}")
         } else {
@@ -226,8 +229,8 @@ impl Cluster<'_> {
             advice.push_str(&format!("; let the hook of `{}` begin with the same delay", other.name()));
         }
         let advice = self.with_leads(advice, container, delay);
-        if is_dropped {
-            return format!("{advice}, with an image that has `sleep`: CAST AI's webhook may drop the kubelet's own");
+        if let Some(dropper) = dropper {
+            return format!("{advice}, with an image that has `sleep`: {dropper} the kubelet's own");
         }
         if is_later {
             let until = "take an image that has `sleep`, or let the program itself wait";

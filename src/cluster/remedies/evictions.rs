@@ -1,5 +1,6 @@
 //! What to do about budgets that let no pod go, in words.
 
+use super::stalls::with_step;
 use crate::cluster::numbers::arithmetic::{Round, resolve};
 use crate::cluster::numbers::countable::is_counted;
 use crate::cluster::{BudgetNumbers, Cluster, Floor, Limit, Matched, Of, StrategyKind, Uncountable, WorkloadRef};
@@ -82,6 +83,9 @@ impl Cluster<'_> {
             None if self.workloads_of_budget(budget).any(|it| self.has_data_in_pods(it)) => {
                 format!("write {amount}, if other pods have a copy of the data of each: these go with the pod")
             }
+            None if self.workloads_of_budget(budget).any(|it| self.may_have_only_copy(it)) => {
+                format!("write {amount}, once the others can do without each pod: so far its data may be nowhere else")
+            }
             None => format!("write {amount}: that never blocks"),
         }
     }
@@ -125,13 +129,20 @@ impl Cluster<'_> {
     /// Whether a budget guards data that may be nowhere else: in the pods themselves, or those of one pod, so that all that
     /// needs them is out while it moves.
     pub fn guards_only_copy(&self, budget: Of<'_, Budget>) -> bool {
-        self.workloads_of_budget(budget).any(|it| self.has_data_in_pods(it))
+        self.workloads_of_budget(budget).any(|it| self.has_data_in_pods(it) || self.may_have_only_copy(it))
             || self.only_pod_of(budget).is_some_and(|it| {
                 self.keeps_data(it)
                     || self.held_claims(it).next().is_some()
                     || self.unknown_claim(it).is_some()
                     || self.sign_of_state(it).is_some()
             })
+    }
+
+    /// Whether the data of a pod may be missing while it moves, though others run beside it.
+    fn may_have_only_copy(&self, workload: WorkloadRef<'_>) -> bool {
+        self.keeps_data(workload)
+            && (self.spares_no_copy(workload)
+                || self.fewest_in_use(workload) == Some(1) && !self.has_running_peer(workload))
     }
 
     /// Whether a budget guards the only pod of a webhook, without which the next one cannot start.
@@ -176,7 +187,11 @@ impl Cluster<'_> {
             return (advice, None);
         }
         let repair = self.one_at_a_time(Repair::risky("write `maxUnavailable: 1`"), budget);
-        self.minding_waits(self.workloads_of_budget(budget), (self.one_at_a_time_advice(budget), repair))
+        let apart = self.step_for_selected(budget).filter(|_| self.counts_pods(budget));
+        self.minding_waits(
+            self.workloads_of_budget(budget),
+            with_step((self.one_at_a_time_advice(budget), repair), apart),
+        )
     }
 
     /// Whether an eviction may cost the pods of a workload more than requests: work that takes long, or what they keep.
@@ -200,7 +215,8 @@ impl Cluster<'_> {
         if let Some(advice) = self.held_by_any_budget(workload) {
             return (advice, None);
         }
-        let (step, repair) = self.minding_waits([workload], (step, repair));
+        let apart = self.step_for_strangers(workload).map(|how| format!("but select the pods {how}"));
+        let (step, repair) = self.minding_waits([workload], with_step((step, repair), apart));
         if !self.would_block_pods_of(budget, workload) {
             return match self.step_for_placeholder(budget, [workload]) {
                 Some(first) => (format!("{step}; {first}"), None),

@@ -1,6 +1,6 @@
 //! How a program takes the place of the shell that starts it.
 
-use crate::cluster::{Cluster, Process};
+use crate::cluster::{Cluster, ContainerRef, Process, whole_seconds};
 use crate::model::{Action, Field, Probe};
 use crate::repair::Repair;
 
@@ -14,12 +14,22 @@ impl Cluster<'_> {
     /// Whether others of its pod may need a program for as long as they stop. Its shell keeps it there until then.
     pub fn is_kept_for_siblings(&self, process: &Process<'_>) -> bool {
         let container = process.container;
+        let waits = || self.serves_for(container).map_or_else(|| self.due_delay(container), whole_seconds);
+        let is_slower_front = |other: ContainerRef<'_>| {
+            self.application_behind(other).is_some_and(|it| it.index == container.index)
+                && self.serves_for(other).is_some_and(|its| whole_seconds(its) > waits())
+        };
+        self.may_be_sidecar(container) && !self.has_hook(container)
+            || self.containers(container.workload).any(is_slower_front)
+    }
+
+    /// Whether a container may be there for others of its pod, by whatever means.
+    fn may_be_sidecar(&self, container: ContainerRef<'_>) -> bool {
         let serves_on = |other| self.is_exposed(other) && self.has_hook(other);
         self.containers(container.workload).nth(1).is_some()
             && (container.name() != container.workload.object.name()
                 || self.containers(container.workload).any(serves_on))
             && !self.is_exposed(container)
-            && !self.has_hook(container)
     }
 
     /// A repair by which a program stops when it is told to, as far as that is not too early then.
@@ -35,9 +45,7 @@ impl Cluster<'_> {
             .flat_map(|it| self.client_ports(it))
             .any(|it| it.target_port().is_none());
         // So far its shell has kept it there for the others, however short its own hook is.
-        let is_sidecar = self.containers(container.workload).nth(1).is_some()
-            && container.name() != container.workload.object.name()
-            && !self.is_exposed(container);
+        let is_sidecar = self.may_be_sidecar(container);
         (!self.is_kept_for_siblings(process) && !looks_for_launcher(process) && (!lacks_delay || gets_delay()))
             .then(|| repair.risky_if(lacks_delay || has_open_port || is_sidecar))
     }

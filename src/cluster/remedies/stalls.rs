@@ -10,12 +10,9 @@ impl Cluster<'_> {
     pub(super) fn minding_waits<'c>(
         &self,
         workloads: impl IntoIterator<Item = WorkloadRef<'c>>,
-        (help, repair): (String, Option<Repair>),
+        advice: (String, Option<Repair>),
     ) -> (String, Option<Repair>) {
-        match workloads.into_iter().find_map(|it| self.step_before_budget(it)) {
-            Some(step) => (format!("{help}; {step}"), None),
-            None => (help, repair),
-        }
+        with_step(advice, workloads.into_iter().find_map(|it| self.step_before_budget(it)))
     }
 
     /// The same for a finding whose help lets a budget hold pods that it does not hold today.
@@ -26,7 +23,8 @@ impl Cluster<'_> {
         let uncountable = self.uncountable(budget).filter(|_| !self.guards_only_daemons(budget));
         let counting =
             uncountable.map(|it| format!("{}: else it allows no eviction", self.counting_advice(budget, it)));
-        let step = counting.or_else(|| self.workloads_of_budget(budget).find_map(|it| self.step_before_budget(it)));
+        let step = counting.or_else(|| self.step_for_selected(budget));
+        let step = step.or_else(|| self.workloads_of_budget(budget).find_map(|it| self.step_before_budget(it)));
         let keeps_amount = || self.budget_refusal(budget).is_some() && !self.would_block_once_valid(budget);
         let step = step
             .or_else(|| self.step_for_placeholder(budget, self.workloads_of_budget(budget)).filter(|_| keeps_amount()));
@@ -36,11 +34,23 @@ impl Cluster<'_> {
         }
     }
 
+    /// What to do first about pods that a budget selects, and that no workload near it makes.
+    pub(super) fn step_for_selected(&self, budget: Of<'_, Budget>) -> Option<String> {
+        let stranger = self.stranger_in_the_way(budget)?;
+        let has_others = self.workloads_of_budget(budget).next().is_some();
+        let step = if has_others { "first let it select no pods of" } else { "but mind that it selects those of" };
+        Some(format!("{step} {}: {}", stranger.title, stranger.harm()))
+    }
+
     /// What would let a drain wait for ever once a budget holds the pods of a workload.
-    fn step_before_budget(&self, workload: WorkloadRef<'_>) -> Option<String> {
+    pub(super) fn step_before_budget(&self, workload: WorkloadRef<'_>) -> Option<String> {
+        self.step_for_spread(workload).or_else(|| self.step_for_lead(workload))
+    }
+
+    pub(super) fn step_for_lead(&self, workload: WorkloadRef<'_>) -> Option<String> {
         const LEADING: &str =
             "first make sure that pods which do not lead get Ready, too, or no drain takes the leader";
-        self.step_for_spread(workload).or_else(|| self.may_ask_for_lead(workload).then(|| LEADING.to_owned()))
+        self.may_ask_for_lead(workload).then(|| LEADING.to_owned())
     }
 
     /// What to check before a budget counts whose minimum is filled in later, or the number of its pods.
@@ -109,5 +119,13 @@ impl Cluster<'_> {
         let field = if has_policy { "nodeTaintsPolicy: Honor" } else { "whenUnsatisfiable: ScheduleAnyway" };
         let harm = "the drain of a node with two pods may never end";
         Some(format!("write `{field}` in `topologySpreadConstraints` with it, or {harm}"))
+    }
+}
+
+/// Advice with a step that has to come with it, if there is one. Then it is left to a person.
+pub(super) fn with_step((help, repair): (String, Option<Repair>), step: Option<String>) -> (String, Option<Repair>) {
+    match step {
+        Some(step) => (format!("{help}; {step}"), None),
+        None => (help, repair),
     }
 }

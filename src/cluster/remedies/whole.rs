@@ -119,9 +119,10 @@ impl Cluster<'_> {
             || self.may_fill_its_node(workload) || self.is_under_quota(workload) || self.counts_on_domains(workload);
         // The second pod would be evicted with the first, or be held there by a budget.
         let is_crowded = pods_after > pods && self.has_to_share_a_node(workload);
+        let stays_pending = pods_after > pods && self.lacks_volumes_for(workload, pods_after);
         let waits = keeps_one && (self.may_have_one_ready(workload) || pods == 1 && is_tight())
             || self.has_only_leader_ready(workload) && !self.drops_all(after, pods_after);
-        !(gap || more && has_no_room() || waits || is_crowded)
+        !(gap || more && has_no_room() || waits || is_crowded || stays_pending)
     }
 
     /// Whether a change makes new pods for which a quota has no room, or which have to pass the webhook of the old ones.

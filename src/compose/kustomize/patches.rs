@@ -254,7 +254,9 @@ fn meant_by(objects: &[Object<'_>], patch: &Node<'_>, is_open: bool) -> Result<u
                     let problem =
                         Problem { related: Some((other.place(), "it is in another namespace".to_owned())), ..problem };
                     let namespace = other.namespace_as(name);
-                    help(problem, format!("write `namespace: {namespace}` under `metadata`"))
+                    let has_one = patch.get("metadata").is_some_and(|it| it.get("namespace").is_some());
+                    let instead = if has_one { ", in place of the one there" } else { "" };
+                    help(problem, format!("write `namespace: {namespace}` under `metadata`{instead}"))
                 }
                 // What is to be gone, and is not there, needs no other name.
                 None if deletes(patch) => help(problem, "remove the patch: there is nothing to delete"),

@@ -115,7 +115,9 @@ impl<'s> State<'s> {
                     let Some(first) = self.objects.get(index).cloned() else { continue };
                     if let Some(missed_at) = object.missed_at {
                         self.came_late(missed_at, first.place());
-                    } else if !self.replace_stand_in(&object) {
+                    } else if first.missed_at.is_some() {
+                        self.replace_at(index, &object);
+                    } else {
                         again.push((object, First { object: first, is_of_base }));
                     }
                 }
@@ -130,12 +132,15 @@ impl<'s> State<'s> {
 
     /// Puts an object in the place of what has stood in for it, if there is such a thing.
     pub(super) fn replace_stand_in(&mut self, object: &Object<'s>) -> bool {
-        let is_it = |it: &&mut Object<'s>| it.missed_at.is_some() && identity(it) == identity(object);
-        let Some(stand_in) = self.objects.iter_mut().find(is_it) else { return false };
-        if let Some(missed_at) = std::mem::replace(stand_in, object.clone()).missed_at {
+        let found = self.objects.iter().position(|it| it.missed_at.is_some() && identity(it) == identity(object));
+        found.inspect(|index| self.replace_at(*index, object)).is_some()
+    }
+
+    fn replace_at(&mut self, index: usize, object: &Object<'s>) {
+        let stand_in = self.objects.get_mut(index).map(|it| std::mem::replace(it, object.clone()));
+        if let Some(missed_at) = stand_in.and_then(|it| it.missed_at) {
             self.came_late(missed_at, object.place());
         }
-        true
     }
 
     /// Says of a generator that what it has missed is in the build after all.

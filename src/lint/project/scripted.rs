@@ -47,12 +47,11 @@ pub(super) fn settle(diagnostics: &mut [Diagnostic], repositories: &Repositories
     }
 }
 
-/// A server-side apply does not look at what was applied last. Definitions and what others publish are often applied so alone.
+/// A server-side apply does not look at what was applied last.
 fn mind_server_side(finding: &mut Finding, repositories: &Repositories, files: &[Option<&File>]) {
     let Some(help) = finding.help.as_mut().filter(|help| help.contains("edit-last-applied")) else { return };
-    let is_it = |line: &str| line.contains("--server-side") && !line.contains("://") && !line.contains("crd");
     let file = files.get(finding.span.source.0 as usize).copied().flatten();
-    if let Some(script) = file.and_then(|file| repositories.script_with(file.source.location(), is_it)) {
+    if let Some(script) = file.and_then(|file| repositories.server_side_script(file.source.location())) {
         help.push_str(&format!(
             "; if `{script}` applies it with `--server-side`, another field manager has to own it first, or 1 pod is left"
         ));

@@ -72,7 +72,8 @@ fn sum_up_missing(problems: &mut Vec<Problem>) {
 fn sum_up_namespaces(problems: &mut Vec<Problem>) {
     let kind = |problem: &Problem| {
         let (namespace, rest) = problem.help.as_deref()?.strip_prefix("write `namespace: ")?.split_once('`')?;
-        let is_added = [" under `metadata`", " in this item"].contains(&rest) && problem.repair.is_none();
+        let is_added =
+            [" under `metadata`", " in this item"].iter().any(|it| rest.starts_with(it)) && problem.repair.is_none();
         is_added.then(|| (problem.span.source, problem.kind, namespace.to_owned()))
     };
     sum_up(problems, kind, |problem, others| {

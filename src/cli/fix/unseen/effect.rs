@@ -144,7 +144,7 @@ pub(super) fn is_unit_test(text: &str) -> bool {
 pub(super) fn effects(file: &Path, text: &str, is_rendered: bool) -> Vec<Effect> {
     let has = |word: &str| text.contains(word);
     let name = name_of(file);
-    if makes_budgets(text) {
+    if makes_budgets(text) || has("resource \"kubernetes_pod_disruption_budget") {
         return vec![Effect::Budgets];
     }
     if has("kind: AppProject") && forbids_budgets(text) {

@@ -1,0 +1,46 @@
+//! Stores that keep no copy more than they need, so that each of their pods has to be there.
+
+use crate::cluster::{Cluster, WorkloadRef};
+
+/// How the settings end, as letters alone, that say how many pods have each piece of data: Kafka, Loki, Mimir, Qdrant, Thanos,
+/// HDFS and Redpanda.
+const COPIES: &[&str] = &["replicationfactor", "dfsreplication", "defaulttopicreplications"];
+/// The same for how many others have it, in a cluster of Redis.
+const OTHERS: &str = "clusterreplicas";
+/// And for how many have to take a write, in Kafka.
+const NEEDED: &str = "mininsyncreplicas";
+
+impl Cluster<'_> {
+    /// Whether the settings of a workload say so.
+    pub(in crate::cluster) fn spares_no_copy(&self, workload: WorkloadRef<'_>) -> bool {
+        let settings = self.numbers_told(workload);
+        let told = |ends: &[&str]| {
+            let found = settings.iter().filter(|(name, _)| ends.iter().any(|end| name.ends_with(end)));
+            found.map(|(_, number)| *number).min()
+        };
+        let copies = told(COPIES).into_iter().chain(self.replicas_of(workload).lowest).min();
+        told(COPIES) == Some(1)
+            || told(&[OTHERS]) == Some(0)
+            || told(&[NEEDED])
+                .zip(copies)
+                .is_some_and(|(needed, copies)| needed >= copies && !self.has_running_peer(workload))
+    }
+
+    /// The numbers in the variables, options and files of a workload, by the letters of their names.
+    fn numbers_told(&self, workload: WorkloadRef<'_>) -> Vec<(String, i64)> {
+        let of_container = |container| {
+            let variables = self.written_variables(container).into_iter().filter_map(|it| Some((it.name, it.text?)));
+            let lines = self.texts_of(container).into_iter().flat_map(|(_, text)| text.lines());
+            variables.chain(
+                lines
+                    .filter(|line| !line.trim_start().starts_with('#'))
+                    .filter_map(|line| line.rsplit_once(['=', ':'])),
+            )
+        };
+        let read = |(name, value): (&str, &str)| {
+            let number = value.trim_matches([' ', '"', '\'', '\\']).parse().ok()?;
+            Some((name.to_ascii_lowercase().replace(|it: char| !it.is_ascii_lowercase(), ""), number))
+        };
+        self.containers(workload).flat_map(of_container).filter_map(read).collect()
+    }
+}
