@@ -2,7 +2,7 @@
 
 mod budgets;
 pub(super) mod costly;
-mod delays;
+pub(super) mod delays;
 mod dropped;
 pub(super) mod evictions;
 mod exec;

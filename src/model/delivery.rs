@@ -65,7 +65,7 @@ pub struct Folder {
     pub is_picked_from: bool,
 }
 
-/// Objects by what they are called. Nothing, or `*`, stands for all.
+/// Objects by what they are called. Nothing, or `*`, stands for all; but no group for that of the core.
 #[derive(Clone, Debug, Default)]
 pub struct Kept {
     /// The group of their API version.
@@ -80,7 +80,7 @@ impl Kept {
     /// Whether an object is among them.
     pub fn has(&self, object: &Object) -> bool {
         let fits = |asked: &str, said: &str| matches!(asked, "" | "*") || asked == said;
-        fits(&self.group, group_of(&object.api_version.value))
+        (self.group == "*" || self.group == group_of(&object.api_version.value))
             && fits(&self.kind, &object.kind.value)
             && fits(&self.name, object.name())
     }

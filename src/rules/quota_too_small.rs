@@ -17,7 +17,9 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
     for workload in cluster.workloads() {
         let lacks = cluster.lacks_of(workload);
         let Some(lack) = lacks.first().filter(|_| !lacks.iter().any(Lack::is_overdrawn)) else { continue };
-        let (title, more) = (workload.title(), as_quantity(lack.more));
+        let is_in_thousandths = as_quantity(lack.used).ends_with('m');
+        let more = if is_in_thousandths { format!("{}m", lack.more) } else { as_quantity(lack.more) };
+        let title = workload.title();
         let message = format!("an update of {title} never ends: {}, and it needs {more} more", numbers(lack));
         let finding = Finding::at(workload.replicas.place().unwrap_or_else(|| workload.head()), message)
             .label("no old pod goes first")

@@ -50,6 +50,15 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
                 help.push_str("; an overlay that cannot be built may set it, too");
             }
         }
+        if let Some(help) = finding.help.as_mut().filter(|it| it.contains("`ignoreDifferences`"))
+            && cluster.ignores_of_others(workload)
+        {
+            let (group, object) = (workload.object.group(), workload.object);
+            let (kind, name) = (&object.kind.value, object.name());
+            help.push_str(&format!(
+                "; no entry there has `group: {group}`, `kind: {kind}`, and `name: {name}` or none"
+            ));
+        }
         out.push(if takes_none { finding.severity(Severity::Info) } else { finding });
     }
 }

@@ -227,7 +227,9 @@ fn no_number_of_pods_is_written_that_argo_cd_is_told_to_ignore() {
     };
     let order = application("web", "web");
     assert!(has_fix(&order));
-    assert!(!has_fix(&(order + "  ignoreDifferences: [{kind: Deployment, jsonPointers: [/spec/replicas]}]\n")));
+    assert!(!has_fix(
+        &(order + "  ignoreDifferences: [{group: apps, kind: Deployment, jsonPointers: [/spec/replicas]}]\n")
+    ));
 }
 
 #[test]

@@ -328,6 +328,18 @@ fn the_proxies_of_a_recent_istio_outlast_their_pods() {
 }
 
 #[test]
+fn an_old_istio_may_be_told_to_make_native_sidecars() {
+    let tide = TIDE
+        .replace("sidecar.istio.io/nativeSidecar: 'false'", "proxy.istio.io/config: 'terminationDrainDuration: 5s'");
+    for (value, is_silent) in [("true", true), ("false", false)] {
+        let settings = format!("pilot:\n  env:\n    ENABLE_NATIVE_SIDECARS: '{value}'\n");
+        let found =
+            first_finding("mesh-drain-shorter-than-prestop", &[("k8s/tide.yaml", &tide), ("mesh.yaml", &settings)]);
+        assert_eq!(found.is_null(), is_silent, "{value}");
+    }
+}
+
+#[test]
 fn an_old_argo_rollouts_knows_no_sleep() {
     let lines: Vec<&str> = TIDE.lines().filter(|line| !line.contains("lifecycle")).collect();
     let rollout = lines.join("\n").replace("apps/v1", "argoproj.io/v1alpha1").replace("Deployment", "Rollout");
@@ -355,6 +367,12 @@ fn argo_cd_ignores_replicas_in_all_applications_that_respect_that() {
     for change in [("=true", "=false"), ("_Deployment", "_StatefulSet"), ("/replicas", "/paused")] {
         assert_silenced("replicas-fight-autoscaler", more, settings, change);
     }
+    let old =
+        settings.replace(".ignoreDifferences.apps_Deployment: |", ": |\n   apps/Deployment:\n    ignoreDifferences: |");
+    assert_silenced("replicas-fight-autoscaler", more, &old, ("/Deployment", "/StatefulSet"));
+    let entry = "ignoreDifferences: [{group: apps, kind: Deployment, jsonPointers: [/spec/replicas]}], syncPolicy";
+    let own = settings.split("---").next().unwrap().replace("syncPolicy", entry);
+    assert_silenced("replicas-fight-autoscaler", more, &own, ("group: apps, ", ""));
 }
 
 #[test]
@@ -377,5 +395,22 @@ fn no_fix_adds_a_budget_beside_one_of_terraform() {
         let folder = project(&[("k8s/tide.yaml", &several), ("infra/main.tf", &block)]);
         let (_, diff, _) = run(&folder, &["--diff", "--unsafe-fixes", "--select", "missing-pdb"]);
         assert_eq!(diff.contains("PodDisruptionBudget"), is_added, "{resource}");
+    }
+}
+
+#[test]
+fn a_container_that_a_patch_leaves_without_an_image_is_one_finding() {
+    let rollout = TIDE.replace("apps/v1", "argoproj.io/v1alpha1").replace("Deployment", "Rollout");
+    let patch = "apiVersion: argoproj.io/v1alpha1\nkind: Rollout\nmetadata: {name: tide}\n\
+                 spec: {template: {spec: {containers: [{name: tide, IMAGE}]}}}\n";
+    for (field, is_lost) in [("args: [--fast]", true), ("image: 'registry.example.com/tide:2'", false)] {
+        let files = [
+            ("kustomization.yaml", "resources: [tide.yaml]\npatches: [{path: patch.yaml}]\n"),
+            ("tide.yaml", &rollout),
+            ("patch.yaml", &patch.replace("IMAGE", field)),
+        ];
+        let (_, out, _) = run(&project(&files), &["--output-format", "concise"]);
+        let said = ["[patch-without-effect]", "[missing-prestop-delay]"].map(|rule| out.contains(rule));
+        assert_eq!(said, [is_lost, !is_lost], "{out}");
     }
 }

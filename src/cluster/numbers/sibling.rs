@@ -103,12 +103,12 @@ impl Cluster<'_> {
         delay: Duration,
     ) -> impl Iterator<Item = ContainerRef<'c>> {
         let siblings = self.containers(container.workload).filter(move |sibling| sibling.index != container.index);
-        siblings.filter(move |sibling| match self.hook_of(*sibling).filter(|hook| hook.ineffective.is_some()) {
-            Some(_) => self.serves_siblings(*sibling),
-            None => {
-                let due = delay.max(self.due_by_flags(*sibling, container, delay).unwrap_or_default());
-                self.lead_over(*sibling, container).is_none() && self.leaves_before(*sibling, due).is_some()
+        siblings.filter(move |&sibling| {
+            if self.hook_of(sibling).is_some_and(|hook| hook.ineffective.is_some()) {
+                return self.serves_siblings(sibling);
             }
+            let due = delay.max(self.due_by_flags(sibling, container, delay).unwrap_or_default());
+            self.lead_over(sibling, container).is_none() && self.leaves_before(sibling, due).is_some()
         })
     }
 

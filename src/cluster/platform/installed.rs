@@ -1,15 +1,21 @@
 //! The versions in which a project installs the programs that its pods depend on: by a chart, an image or a download.
 
+use crate::cluster::signs::values_of;
 use crate::cluster::{Cluster, WorkloadRef};
 use crate::model::WorkloadKind;
 use crate::source::{SourceId, to_u32};
 use crate::yaml::{self, Node};
+
+/// The variable of istiod for native sidecars. Source: <https://istio.io/latest/blog/2023/native-sidecars/>
+const NATIVE: &str = "ENABLE_NATIVE_SIDECARS";
 
 /// What they come to; of several installations, the oldest.
 #[derive(Copy, Clone, Default, PartialEq, Eq)]
 pub(crate) struct Installed {
     /// The minor version of Istio.
     pub(super) istio: Option<u32>,
+    /// Whether it is told to make native sidecars, or not to, whatever its version.
+    pub(super) has_native_istio: Option<bool>,
     /// Whether Argo Rollouts is older than 1.7, whose pods are the first with a hook's `sleep`.
     /// Source: argoproj/argo-rollouts#3494; argoproj/argo-helm, where chart 2.36.0 is the first with it.
     has_old_rollouts: bool,
@@ -18,7 +24,7 @@ pub(crate) struct Installed {
 impl Installed {
     /// What the text of a file tells, if anything.
     pub(in crate::cluster) fn of(text: &str) -> Option<Self> {
-        if !text.contains("istio") && !text.contains("argo-rollouts") {
+        if !["istio", NATIVE, "argo-rollouts"].iter().any(|word| text.contains(word)) {
             return None;
         }
         let lines = || text.lines().filter_map(|line| line.split('#').next());
@@ -27,6 +33,7 @@ impl Installed {
         let mut rollouts = behind("argoproj/argo-rollouts:").chain(behind("argo-rollouts/releases/download/"));
         let found = Self {
             istio: istio.filter(|(major, _)| *major == 1).map(|(_, minor)| minor).min(),
+            has_native_istio: values_of(NATIVE, text).filter_map(|it| it.trim().parse().ok()).min(),
             has_old_rollouts: rollouts.any(|it| it < (1, 7))
                 || of_charts(text, "argo-rollouts").iter().any(|it| ((2, 0)..(2, 36)).contains(it)),
         };
@@ -37,6 +44,7 @@ impl Installed {
     pub(in crate::cluster) fn and(self, other: Self) -> Self {
         Self {
             istio: self.istio.into_iter().chain(other.istio).min(),
+            has_native_istio: self.has_native_istio.into_iter().chain(other.has_native_istio).min(),
             has_old_rollouts: self.has_old_rollouts || other.has_old_rollouts,
         }
     }

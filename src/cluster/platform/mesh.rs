@@ -236,10 +236,11 @@ impl Cluster<'_> {
         if refused || asked(annotations, "sidecar.istio.io/nativeSidecar", "true") {
             return None;
         }
-        let is_regular = asked(annotations, "sidecar.istio.io/nativeSidecar", "false");
+        let is_told = self.owner.installed.has_native_istio.filter(|_| !is_gateway);
+        let is_regular = asked(annotations, "sidecar.istio.io/nativeSidecar", "false") || is_told == Some(false);
         let version = istio_version(template, of_namespace("istio.io/rev")).or(self.owner.installed.istio);
         let may_be_native = self.kubernetes() >= ISTIO_NATIVE && !is_regular && version.is_none_or(|minor| minor >= 27);
-        if may_be_native && version.is_some() && !is_gateway {
+        if may_be_native && version.is_some() && !is_gateway || is_told == Some(true) && !is_regular {
             return None;
         }
         let until = (may_be_native && !is_gateway).then_some("1.27");

@@ -69,8 +69,14 @@ impl Rescaler {
 
     /// What `argocd-cm` says, or the values that it is made of. Source: argo-cd `util/argo/diff/ignore.go`.
     fn of_argo_cd(text: &str) -> impl Iterator<Item = Self> {
-        const KEY: &str = "resource.customizations.ignoreDifferences.";
-        text.contains(KEY).then(|| blocks_of(KEY, text)).into_iter().flatten().filter_map(|block| {
+        const KEY: &str = "resource.customizations";
+        let blocks = text.contains(KEY).then(|| blocks_of(KEY, text)).into_iter().flatten();
+        // Once they were all below one key.
+        let all = blocks.flat_map(|block| {
+            let of_old = blocks_of("apps/", block).filter(|it| it.contains("ignoreDifferences"));
+            block.strip_prefix(".ignoreDifferences.").into_iter().chain(of_old)
+        });
+        all.filter_map(|block| {
             let (kind, fields) = block.split_once(':')?;
             let mut items = fields.lines().map(|line| line.trim_matches([' ', '-', '"', '\'', '\r']));
             let kinds = if kind == "all" { Vec::new() } else { vec![kind.rsplit('_').next()?.to_owned()] };

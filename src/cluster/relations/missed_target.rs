@@ -109,29 +109,31 @@ impl Cluster<'_> {
             return None;
         }
         let in_file: Vec<_> = near.iter().filter(is_in_file).collect();
-        let meant = in_file.iter().copied().find(|workload| workload.object.name() == name).or_else(|| {
-            if let [only] = in_file.as_slice() {
-                // A controller may make the target of what is near, as Flux does of a HelmRelease.
-                let is_sure = |only: &&WorkloadRef<'c>| {
-                    resembles(only.object.name(), name)
-                        || self.custom_resource_near(autoscaler.object).is_none()
-                            && !are_regions(only.object.name(), name)
-                            && !self.serves_others(name, **only)
+        let renamed = || in_file.iter().copied().filter(free).find(|it| is_renamed(it.object, name, autoscaler.object));
+        let meant =
+            in_file.iter().copied().find(|workload| workload.object.name() == name).or_else(renamed).or_else(|| {
+                if let [only] = in_file.as_slice() {
+                    // A controller may make the target of what is near, as Flux does of a HelmRelease.
+                    let is_sure = |only: &&WorkloadRef<'c>| {
+                        resembles(only.object.name(), name)
+                            || self.custom_resource_near(autoscaler.object).is_none()
+                                && !are_regions(only.object.name(), name)
+                                && !self.serves_others(name, **only)
+                    };
+                    return Some(*only).filter(free).filter(is_sure);
+                }
+                let own = autoscaler.object.name();
+                // From another file of the folder, a name has to be nearly the same.
+                let like = |workload: &&WorkloadRef<'c>| {
+                    let its = workload.object.name();
+                    its == name
+                        || resembles(its, name)
+                        || is_slip_for(autoscaler.object, name, its)
+                        || is_in_file(workload) && its == own
                 };
-                return Some(*only).filter(free).filter(is_sure);
-            }
-            let own = autoscaler.object.name();
-            // From another file of the folder, a name has to be nearly the same.
-            let like = |workload: &&WorkloadRef<'c>| {
-                let its = workload.object.name();
-                its == name
-                    || resembles(its, name)
-                    || is_slip_for(autoscaler.object, name, its)
-                    || is_in_file(workload) && its == own
-            };
-            let mut like = near.iter().filter(like).filter(free);
-            like.next().filter(|_| like.next().is_none())
-        });
+                let mut like = near.iter().filter(like).filter(free);
+                like.next().filter(|_| like.next().is_none())
+            });
         Some(MissedTarget::Name(target, *meant?))
     }
 
@@ -164,6 +166,14 @@ fn misgrouped_target(autoscaler: &Autoscaler) -> Option<MissedTarget<'_>> {
         _ => return None,
     };
     Some(MissedTarget::Group(target, kind, due))
+}
+
+/// Whether a workload has a name with the prefix and the suffix of its autoscaler. Kustomize adds these to a target only
+/// where it knows both kinds.
+fn is_renamed(workload: &Object, name: &str, autoscaler: &Object) -> bool {
+    let own = autoscaler.name();
+    let around = workload.name().split_once(name).filter(|_| own.contains(name));
+    around.is_some_and(|(prefix, suffix)| own.starts_with(prefix) && own.ends_with(suffix))
 }
 
 /// Whether two names are those of one application in two places: `shop-us` and `shop-eu`.

@@ -58,6 +58,11 @@ impl Cluster<'_> {
         self.is_synced(workload, |sync| !sync.respects && self.ignores_replicas(sync, workload))
     }
 
+    /// Whether it is told to ignore the number of other objects alone, which may be a slip.
+    pub fn ignores_of_others(&self, workload: WorkloadRef<'_>) -> bool {
+        self.is_synced(workload, |sync| !sync.ignores.is_empty() && !self.ignores_replicas(sync, workload))
+    }
+
     /// Whether `RespectIgnoreDifferences=true` would keep all changes of some list from the cluster, in a workload's application.
     /// Source: argoproj/argo-cd#17694.
     pub fn would_freeze_list(&self, workload: WorkloadRef<'_>) -> bool {

@@ -8,6 +8,9 @@ use crate::cluster::{Cluster, ContainerRef, Feature, TooOld, whole_seconds};
 use crate::hook::{self, Ineffective};
 use crate::model::Action;
 
+/// How help begins that puts the kubelet's own sleep in the place of a command.
+pub(crate) const BY_SLEEP: &str = "write `lifecycle: {preStop: {sleep:";
+
 /// From this grace period on, a delay is a small part of it.
 const GENEROUS: i64 = 300;
 

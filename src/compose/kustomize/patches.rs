@@ -7,6 +7,7 @@ use super::misses::{of_other_kind, of_same_makers, other_name};
 use super::object::{self, Object};
 use super::operations;
 use super::read::{Documents, HEAD};
+use super::rivals;
 use super::select::Selector;
 use crate::compose::value::{Entry, Node, Text, Value};
 use crate::model::{Problem, ProblemKind};
@@ -344,6 +345,7 @@ fn merge_into<'s>(
         }
         restore(metadata, old, "namespace");
     }
+    merge.rivals.extend(rivals::lost_images(object, patch));
 }
 
 fn operate<'s>(object: &mut Object<'s>, operations: &Node<'s>, how: &How<'_, 's>, merge: &mut Merge<'_>) {

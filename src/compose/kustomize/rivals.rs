@@ -1,7 +1,7 @@
 //! Fields that exclude one another. A merge patch that writes one leaves the other one of the base beside it, and the API
-//! server refuses both together.
+//! server refuses both together. The same for a field that a patch takes away from one that needs it.
 
-use super::format::help;
+use super::format::{help, refused};
 use super::object::Object;
 use crate::compose::value::{Entry, Node};
 use crate::model::{ACTIONS, Problem, ProblemKind};
@@ -15,6 +15,8 @@ pub(super) struct Rivals {
     mapping: Span,
     new: String,
     old: String,
+    /// Whether it is wrong that the old one is gone, and not that it stays.
+    is_lost: bool,
     problem: Problem,
 }
 
@@ -43,6 +45,26 @@ fn strategy(merged: &Node<'_>, patch: &Node<'_>) -> Option<Rivals> {
     Some(Rivals::new(merged, patch, new, old, message.to_owned()))
 }
 
+/// The containers without an image that a patch has put in the place of all others, in a kind whose lists it cannot merge.
+pub(super) fn lost_images(object: &Object<'_>, patch: &Node<'_>) -> Vec<Rivals> {
+    const CONTAINERS: &[&str] = &["spec", "template", "spec", "containers"];
+    let kind = object.kind();
+    let lists = object.root.at(CONTAINERS).zip(patch.at(CONTAINERS)).filter(|(merged, own)| merged.place == own.place);
+    // OpenShift fills in the images of its own kind.
+    let Some((list, _)) = lists.filter(|_| ["CloneSet", "Rollout"].contains(&kind)) else { return Vec::new() };
+    let lost = list.items().iter().filter(|it| it.get("image").is_none()).filter_map(|container| {
+        let name = container.get("name")?;
+        let message = format!(
+            "container `{}` is left without an image, so that no pod can start: a patch replaces all containers of a {kind}",
+            name.as_str()?
+        );
+        let problem = Problem { kind: ProblemKind::WithoutEffect, ..refused(name.place, message) };
+        let problem = help(problem, "write the containers in full here, or change single fields by a JSON patch");
+        Some(Rivals { mapping: container.place, new: "name".to_owned(), old: "image".to_owned(), is_lost: true, problem })
+    });
+    lost.collect()
+}
+
 fn is_recreate(strategy_type: &Node<'_>) -> bool {
     strategy_type.as_str() == Some("Recreate")
 }
@@ -57,14 +79,14 @@ impl Rivals {
         let repair = Some(repair.set(patch.place, &[&old.key], Value::Text("null".to_owned())));
         let problem = Problem { kind, span: new.key_place, message, help: None, related, repair };
         let problem = help(problem, format!("{step} here, too"));
-        Self { mapping: merged.place, new: new.key.to_string(), old: old.key.to_string(), problem }
+        Self { mapping: merged.place, new: new.key.to_string(), old: old.key.to_string(), is_lost: false, problem }
     }
 
     /// Whether both are still there in a value, or in one that it holds.
     fn stand_in(&self, node: &Node<'_>) -> bool {
         let is_there =
             |name: &str| node.get(name).is_some_and(|value| !value.is_null() && (name != "type" || is_recreate(value)));
-        node.place == self.mapping && is_there(&self.new) && is_there(&self.old)
+        node.place == self.mapping && is_there(&self.new) && is_there(&self.old) != self.is_lost
             || node.entries().iter().any(|entry| self.stand_in(&entry.value))
             || node.items().iter().any(|item| self.stand_in(item))
     }

@@ -16,7 +16,7 @@ use crate::finding::{Finding, Label, Severity};
 use crate::lint::project::Found;
 use crate::lint::worlds::world::World;
 use crate::lint::{File, Project, locate};
-use crate::model::{Body, Object, Problem, ProblemKind};
+use crate::model::{Body, Container, Object, Problem, ProblemKind};
 use crate::repair::{self, Applicability, Change, Repair, Target};
 use crate::report::{Built, Root, Wish};
 use crate::source::{SourceId, Span};
@@ -148,13 +148,29 @@ impl<'w> Carrier<'w> {
         }
     }
 
-    /// Whether a finding is about a strategy of which a patch has left a part behind: that is said of the patch.
+    /// Whether a finding is about a strategy of which a patch has left a part behind, or a container of which it has left
+    /// little: that is said of the patch.
     pub(super) fn is_left_by_patch(&self, (rule, finding): &Found) -> bool {
         let leaves_it = |problem: &Problem| {
             problem.kind == ProblemKind::WithoutEffect
                 && problem.related.as_ref().is_some_and(|(left, _)| *left == self.world.origin(finding.span))
         };
-        rule.id == "update-strategy-rejected" && self.world.rendering.problems.iter().any(leaves_it)
+        let problems = &self.world.rendering.problems;
+        let is_told = |container: &Container| {
+            let name = container.name.value_place().filter(|_| container.image.is_absent());
+            name.is_some_and(|name| problems.iter().any(|it| it.span == self.world.origin(name)))
+        };
+        let is_in_such_pods = |place: Span| match locate::object_at(&self.world.file, place).map(|it| &it.body) {
+            Some(Body::Workload(workload)) => workload.template.iter().flat_map(|it| &it.spec.containers).any(is_told),
+            _ => false,
+        };
+        match rule.id {
+            _ if problems.is_empty() => false,
+            "update-strategy-rejected" => problems.iter().any(leaves_it),
+            "missing-prestop-delay" | "missing-readiness-probe" => is_in_such_pods(finding.span),
+            "service-target-port-unresolved" => finding.related.iter().any(|it| is_in_such_pods(it.span)),
+            _ => false,
+        }
     }
 
     /// Who forbids a second pod where a number of replicas was decided, in words.

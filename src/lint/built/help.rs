@@ -4,7 +4,8 @@ use foldhash::HashMap;
 
 use super::carry::Carrier;
 use super::nulls;
-use crate::cluster::is_kustomization;
+use super::transformed::OUT_OF_SELECTORS;
+use crate::cluster::{BY_SLEEP, GRACE, is_kustomization};
 use crate::compose::Copied;
 use crate::finding::Finding;
 use crate::lint::worlds::world::World;
@@ -34,6 +35,7 @@ impl Carrier<'_> {
         let is_counted = places.any(|it| self.key_before(self.world.origin(it)) == Some("count"));
         let help = if is_counted { help.replacen("set `replicas: ", "set `count: ", 1) } else { help };
         let origin = self.world.origin(place);
+        let help = object.and_then(|it| self.with_other_layer(&help, it, place)).unwrap_or(help);
         let Some(object) = object.filter(|it| self.world.origin(it.span).source != origin.source) else { return help };
         let named = super::removed_by(&help);
         let is_of_line =
@@ -65,9 +67,34 @@ impl Carrier<'_> {
             );
         }
         match nulls(&help, removed()) {
+            Some(_) if self.is_label_for_all(origin) => noted(&help, &format!("and {OUT_OF_SELECTORS}")),
             Some(nulls) => noted(&help, &format!("in this patch, with {nulls}")),
             None => help,
         }
+    }
+
+    /// Help that changes what a patch decides, though the finding stands in another file: a hook, or the grace period.
+    fn with_other_layer(&self, help: &str, object: &Object, place: Span) -> Option<String> {
+        let files = [place, object.span].map(|it| self.world.origin(it).source);
+        let path_of = |id| Some(&self.project.file(id).filter(|_| !files.contains(&id))?.source.path);
+        if help.starts_with(BY_SLEEP) {
+            let patch = self.files(place).find_map(path_of)?;
+            return Some(noted(help, &format!("in `{patch}`, with `exec: null`")));
+        }
+        let Body::Workload(workload) = &object.body else { return None };
+        let grace = workload.template.as_ref()?.spec.grace_period.value_place()?;
+        // Findings about the grace period itself show its place.
+        let grace = Some(grace).filter(|_| help.contains(GRACE) && !help.starts_with("set "))?;
+        let patch = path_of(self.world.origin(grace).source)?;
+        Some(noted(help, &format!("`{patch}` decides about the grace period")))
+    }
+
+    /// Whether a place of the files is among the labels that a kustomization gives to all.
+    fn is_label_for_all(&self, place: Span) -> bool {
+        let before = || self.project.file(place.source)?.whole_text()?.get(..place.start as usize);
+        let mut keys = before().into_iter().flat_map(str::lines).rev().map(|line| line.trim_start_matches([' ', '-']));
+        keys.find(|line| line.trim_end().ends_with(':'))
+            .is_some_and(|key| matches!(key.trim_end(), "commonLabels:" | "pairs:"))
     }
 
     /// What else it takes to be rid of an object's field that a patch or a kustomization writes at a place.

@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use super::variants::{self, agreed, differs_in_numbers, is_one};
 use super::{ASK_FOR_BUDGET, nulls};
 use crate::cluster::is_for_users;
+use crate::compose::kustomize::OTHER_WORKLOADS;
 use crate::finding::Label;
 use crate::lint::Project;
 use crate::lint::worlds::Worlds;
@@ -139,6 +140,9 @@ impl Project<'_> {
                 let others = count(built.of - names.len(), "other rendering");
                 diagnostic.finding.help =
                     Some(noted(help, &format!("only for these values: {others} may not bear it")));
+            } else if is_chart && help.starts_with("delete ") && names.len() < built.of {
+                let others = count(built.of - names.len(), "other rendering");
+                diagnostic.finding.help = Some(noted(help, &format!("only by these values: {others} may need it")));
             } else if is_chart && is_edit && names.len() < few {
                 let others = count(built.of - names.len(), "other rendering");
                 diagnostic.finding.help =
@@ -164,7 +168,16 @@ impl Project<'_> {
                 }
                 let repair = diagnostic.finding.repair.take();
                 let removed = repair.iter().flat_map(Repair::removed).chain(takes_away.filter(|_| repair.is_none()));
-                note.extend(nulls(help, removed).map(|nulls| format!(", with {nulls}")));
+                let nulls = nulls(help, removed);
+                match diagnostic.object.as_ref().filter(|it| OTHER_WORKLOADS.contains(&it.kind.as_str())) {
+                    Some(object) if diagnostic.container.is_some() => {
+                        note.push_str(&format!(
+                            ", by a JSON patch: another may replace all containers of a {}",
+                            object.kind
+                        ));
+                    }
+                    _ => note.extend(nulls.map(|nulls| format!(", with {nulls}"))),
+                }
                 diagnostic.finding.help = Some(if help.is_empty() { note } else { noted(help, &note) });
             }
             let changed = diagnostic.finding.repair.iter().flat_map(|repair| &repair.changes);

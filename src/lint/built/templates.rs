@@ -4,7 +4,7 @@ use std::cmp::Reverse;
 
 use super::carry::Carrier;
 use super::keys;
-use crate::cluster::{FOR_MINIMUM, GRACE, NO_MINIMUM};
+use crate::cluster::{BY_SLEEP, FOR_MINIMUM, GRACE, NO_MINIMUM};
 use crate::compose::helm::{self, values_in};
 use crate::compose::places::Piece;
 use crate::compose::{Offer, Remark, SELECTOR};
@@ -110,6 +110,9 @@ impl Carrier<'_> {
             "object-rejected" if help == ONE_ACTION && is_block() => {
                 "keep one of them: files of values are merged, so a later one has to give the other action `null`"
                     .to_owned()
+            }
+            _ if help.starts_with(BY_SLEEP) && is_block() => {
+                noted(&help, "with `exec: null` where an earlier file of values has a command, too")
             }
             "pdb-rejected" if (is_of_values || is_block()) && help.contains(BY_PATCH) => {
                 help.replace(BY_PATCH, "a file of values does it")

@@ -12,6 +12,10 @@ use crate::model::{Body, Field, Label, Object, Selector, WorkloadKind};
 use crate::source::Span;
 use crate::words::{list, noted};
 
+/// Where a label for all belongs that no selector is to have.
+pub(super) const OUT_OF_SELECTORS: &str =
+    "out of all selectors: let the kustomization set it by `labels` without `includeSelectors`";
+
 impl Carrier<'_> {
     /// What to do about a finding in an object, if that is its cause. `container` is the one that it is about.
     pub(super) fn help_with_build(
@@ -23,7 +27,9 @@ impl Carrier<'_> {
     ) -> Option<String> {
         let help = finding.help.as_deref()?;
         let other = || object_at(&self.world.file, finding.related.first()?.span);
-        let lost = |field| self.lost_with_list(object, finding.span, container?, field);
+        let lost = |field| {
+            self.lost_with_list(object, finding.span, container?, field).or_else(|| self.gone_with_list(object, help))
+        };
         match rule {
             "service-selects-nothing" | "pdb-selects-nothing" => {
                 self.labels_miss_pods(object.selector()?, other()?, help)
@@ -41,6 +47,7 @@ impl Carrier<'_> {
                 let Body::Workload(workload) = &other.body else { return None };
                 let mut all = workload.template.as_ref()?.spec.containers.iter();
                 all.find_map(|it| self.lost_with_list(other, it.name.value_place()?, it.name(), &["ports"]))
+                    .or_else(|| self.gone_with_list(other, help))
             }
             "missing-readiness-probe" => lost(&["readinessProbe"]),
             "missing-prestop-delay" | "direct-pod-lb-drain-too-short" => lost(&["lifecycle", "preStop"]),
@@ -66,6 +73,9 @@ impl Carrier<'_> {
         let (keys, kind) = (list(&keys), &object.kind.value);
         let is_unknown = OTHER_WORKLOADS.contains(&kind.as_str());
         (is_unknown && has_cause && mends_selector).then(|| {
+            if lacked.iter().all(|it| it.key.ends_with("version")) {
+                return format!("keep {keys}, which changes with a release, {OUT_OF_SELECTORS}{more}");
+            }
             format!(
                 "Kustomize labels no pods of a {kind}: where a kustomization sets {keys}, write the same into the pod \
                  template{both} by a patch{more}"
@@ -173,6 +183,22 @@ impl Carrier<'_> {
                  or change single fields by a JSON patch",
                 base.path,
                 lost.join(", ")
+            )
+        })
+    }
+
+    /// A patch has put other containers in the place of one that the base has, in a kind whose lists are not merged.
+    fn gone_with_list(&self, object: &Object, help: &str) -> Option<String> {
+        let written = self.unbuilt(object.span).filter(|_| OTHER_WORKLOADS.contains(&object.kind.as_str()))?;
+        let (Body::Workload(built), Body::Workload(base)) = (&object.body, &written.body) else { return None };
+        let (all, first) =
+            (&built.template.as_ref()?.spec.containers, base.template.as_ref()?.spec.containers.first()?);
+        let is_gone = all.iter().all(|it| it.name() != first.name() && it.image.known() != first.image.known());
+        is_gone.then(|| {
+            format!(
+                "a patch replaces the list of containers, so that `{}` is gone: write it there, too, or add to the list by a \
+                 JSON patch; if that is meant, {help}",
+                first.name()
             )
         })
     }
