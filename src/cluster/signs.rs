@@ -77,6 +77,7 @@ impl Cluster<'_> {
             Sign::Mesh(default) => owner.mesh = owner.mesh.into_iter().chain([*default]).min(),
             Sign::Installed(found) => owner.installed = owner.installed.and(*found),
             Sign::Rescaler(rescaler) => Arc::make_mut(&mut owner.rescalers).push(rescaler.clone()),
+            Sign::Stranger(job) if job.is_workload && Purpose::of(source) != Purpose::Use => {}
             Sign::Stranger(stranger) => owner.heard_of.push(Arc::clone(stranger)),
         }
     }

@@ -79,6 +79,7 @@ const WORDS: &[&str] = &[
     "INSYNC_REPLICAS",
     "insync.replicas",
     "replication_factor",
+    "REPLICATION_FACTOR",
     "_REPLICA_SET_",
     "_LOCAL_CONFIG",
     "_RAFT_",

@@ -80,7 +80,8 @@ impl Kept {
     /// Whether an object is among them.
     pub fn has(&self, object: &Object) -> bool {
         let fits = |asked: &str, said: &str| matches!(asked, "" | "*") || asked == said;
-        (self.group == "*" || self.group == group_of(&object.api_version.value))
+        let group = group_of(&object.api_version.value);
+        self.group.strip_suffix('*').map_or(self.group == group, |start| group.starts_with(start))
             && fits(&self.kind, &object.kind.value)
             && fits(&self.name, object.name())
     }

@@ -324,6 +324,9 @@ fn the_proxies_of_a_recent_istio_outlast_their_pods() {
             let files = [("k8s/tide.yaml", &*tide), ("tools/own.yaml", &settings.replace("1.28", version))];
             assert_eq!(first_finding("mesh-drain-shorter-than-prestop", &files).is_null(), is_silent, "{files:?}");
         }
+        let patch = "metadata: {name: istiod}\nspec: {chart: {spec: {version: 1.25.2}}}\n";
+        let files = [("k8s/tide.yaml", &*tide), ("tools/own.yaml", settings), ("prod/patch.yaml", patch)];
+        assert!(first_finding("mesh-drain-shorter-than-prestop", &files).is_object(), "{settings}");
     }
 }
 
@@ -370,6 +373,11 @@ fn argo_cd_ignores_replicas_in_all_applications_that_respect_that() {
     let old =
         settings.replace(".ignoreDifferences.apps_Deployment: |", ": |\n   apps/Deployment:\n    ignoreDifferences: |");
     assert_silenced("replicas-fight-autoscaler", more, &old, ("/Deployment", "/StatefulSet"));
+    let weights = "  resource.customizations.ignoreDifferences.networking.istio.io_VirtualService: |\n    \
+                   jqPathExpressions:\n    - .spec.http[].route[].weight\n";
+    let (manifests, both) = (format!("{TIDE}---\n{more}"), settings.replace("=true", "=false") + weights);
+    let found = first_finding("replicas-fight-autoscaler", &[("k8s/tide.yaml", &manifests), ("argo.yaml", &both)]);
+    assert!(found["help"].as_str().unwrap().contains("would freeze each list"), "{found}");
     let entry = "ignoreDifferences: [{group: apps, kind: Deployment, jsonPointers: [/spec/replicas]}], syncPolicy";
     let own = settings.split("---").next().unwrap().replace("syncPolicy", entry);
     assert_silenced("replicas-fight-autoscaler", more, &own, ("group: apps, ", ""));

@@ -9,11 +9,14 @@ const COPIES: &[&str] = &["replicationfactor", "dfsreplication", "defaulttopicre
 const OTHERS: &str = "clusterreplicas";
 /// And for how many have to take a write, in Kafka.
 const NEEDED: &str = "mininsyncreplicas";
+/// Words in those that are only about Kafka's reports, or the topics of a client.
+const OF_SIDE_TOPICS: &[&str] = &["balancer", "confluent", "metrics", "streams"];
 
 impl Cluster<'_> {
     /// Whether the settings of a workload say so.
     pub(in crate::cluster) fn spares_no_copy(&self, workload: WorkloadRef<'_>) -> bool {
-        let settings = self.numbers_told(workload);
+        let mut settings = self.numbers_told(workload);
+        settings.retain(|(name, _)| !OF_SIDE_TOPICS.iter().any(|word| name.contains(word)));
         let told = |ends: &[&str]| {
             let found = settings.iter().filter(|(name, _)| ends.iter().any(|end| name.ends_with(end)));
             found.map(|(_, number)| *number).min()

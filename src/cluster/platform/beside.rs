@@ -163,7 +163,8 @@ impl Repositories {
     /// The nearest one that may apply it on the server. Definitions and what others publish are often applied so alone.
     pub(crate) fn server_side_script(&self, location: &str) -> Option<String> {
         self.script_with(location, |line| {
-            line.contains("--server-side") && !line.contains("://") && !line.contains("crd")
+            line.contains("--server-side")
+                && !["://", "crd", "--dry-run", "side=false"].iter().any(|it| line.contains(it))
         })
     }
 

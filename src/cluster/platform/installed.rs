@@ -9,33 +9,75 @@ use crate::yaml::{self, Node};
 /// The variable of istiod for native sidecars. Source: <https://istio.io/latest/blog/2023/native-sidecars/>
 const NATIVE: &str = "ENABLE_NATIVE_SIDECARS";
 
-/// What they come to; of several installations, the oldest.
+/// What files say about them. Which cluster or overlay a file is for is not followed, so all have to agree.
 #[derive(Copy, Clone, Default, PartialEq, Eq)]
 pub(crate) struct Installed {
-    /// The minor version of Istio.
-    pub(super) istio: Option<u32>,
-    /// Whether it is told to make native sidecars, or not to, whatever its version.
-    pub(super) has_native_istio: Option<bool>,
-    /// Whether Argo Rollouts is older than 1.7, whose pods are the first with a hook's `sleep`.
+    /// Whether Istio is 1.27 or later, and makes native sidecars by itself.
+    recent_istio: Said,
+    /// Whether it is told to make them, whatever its version.
+    native_istio: Said,
+    /// Whether Argo Rollouts is 1.7 or later, whose pods are the first with a hook's `sleep`.
     /// Source: argoproj/argo-rollouts#3494; argoproj/argo-helm, where chart 2.36.0 is the first with it.
-    has_old_rollouts: bool,
+    recent_rollouts: Said,
+}
+
+/// The answers that files give to a question.
+#[derive(Copy, Clone, Default, PartialEq, Eq)]
+struct Said {
+    yes: bool,
+    no: bool,
+    /// Whether one of them is more than a guess.
+    is_sure: bool,
+}
+
+impl Said {
+    fn sure(answers: impl Iterator<Item = bool>) -> Self {
+        answers.map(|yes| Self { yes, no: !yes, is_sure: true }).fold(Self::default(), Self::and)
+    }
+
+    /// What a text tells of the version of a chart: by asking for it, or by what may be a patch of that.
+    fn of_chart(text: &str, chart: &str, first: (u32, u32)) -> Self {
+        const KEYS: [&str; 5] = ["newTag", "tag", "targetRevision", "value", "version"];
+        let of_document = |document: &str| {
+            let asked = Self::sure(of_charts(document, chart).into_iter().map(|it| it >= first));
+            let values = KEYS.into_iter().flat_map(|key| values_of(key, document)).filter(|_| !asked.is_sure);
+            let guess = |value: &str| match numbers(value) {
+                Some(version) => Self { yes: version >= first, no: version < first, is_sure: false },
+                None => Self { yes: value.contains('$'), no: value.contains('$'), is_sure: false },
+            };
+            values.map(guess).fold(asked, Self::and)
+        };
+        text.split("\n---").filter(|it| it.contains(chart)).map(of_document).fold(Self::default(), Self::and)
+    }
+
+    fn and(self, other: Self) -> Self {
+        Self { yes: self.yes || other.yes, no: self.no || other.no, is_sure: self.is_sure || other.is_sure }
+    }
+
+    fn agreed(self) -> Option<bool> {
+        (self.is_sure && self.yes != self.no).then_some(self.yes)
+    }
 }
 
 impl Installed {
     /// What the text of a file tells, if anything.
     pub(in crate::cluster) fn of(text: &str) -> Option<Self> {
+        const ISTIO: (u32, u32) = (1, 27);
         if !["istio", NATIVE, "argo-rollouts"].iter().any(|word| text.contains(word)) {
             return None;
         }
         let lines = || text.lines().filter_map(|line| line.split('#').next());
         let behind = |word: &'static str| lines().filter_map(move |line| numbers(line.split_once(word)?.1));
-        let istio = behind("istio/pilot:").chain(of_charts(text, "istiod")).chain(of_operator(text));
-        let mut rollouts = behind("argoproj/argo-rollouts:").chain(behind("argo-rollouts/releases/download/"));
+        let istio = behind("istio/pilot:").chain(of_operator(text));
+        let rollouts = behind("argoproj/argo-rollouts:").chain(behind("argo-rollouts/releases/download/"));
         let found = Self {
-            istio: istio.filter(|(major, _)| *major == 1).map(|(_, minor)| minor).min(),
-            has_native_istio: values_of(NATIVE, text).filter_map(|it| it.trim().parse().ok()).min(),
-            has_old_rollouts: rollouts.any(|it| it < (1, 7))
-                || of_charts(text, "argo-rollouts").iter().any(|it| ((2, 0)..(2, 36)).contains(it)),
+            recent_istio: Said::sure(istio.map(|it| it >= ISTIO)).and(Said::of_chart(text, "istiod", ISTIO)),
+            native_istio: Said::sure(values_of(NATIVE, text).filter_map(|it| it.trim().parse().ok())),
+            recent_rollouts: Said::sure(rollouts.map(|it| it >= (1, 7))).and(Said::of_chart(
+                text,
+                "argo-rollouts",
+                (2, 36),
+            )),
         };
         (found != Self::default()).then_some(found)
     }
@@ -43,38 +85,45 @@ impl Installed {
     /// Together with what another file tells.
     pub(in crate::cluster) fn and(self, other: Self) -> Self {
         Self {
-            istio: self.istio.into_iter().chain(other.istio).min(),
-            has_native_istio: self.has_native_istio.into_iter().chain(other.has_native_istio).min(),
-            has_old_rollouts: self.has_old_rollouts || other.has_old_rollouts,
+            recent_istio: self.recent_istio.and(other.recent_istio),
+            native_istio: self.native_istio.and(other.native_istio),
+            recent_rollouts: self.recent_rollouts.and(other.recent_rollouts),
         }
+    }
+
+    /// Whether Istio makes native sidecars where the cluster has them. An older one may be told to in a way that is not read.
+    pub(super) fn has_recent_istio(self) -> bool {
+        self.recent_istio.agreed() == Some(true)
+    }
+
+    /// What it is told about them.
+    pub(super) fn has_native_istio(self) -> Option<bool> {
+        self.native_istio.agreed()
     }
 }
 
 impl Cluster<'_> {
     /// Whether an Argo Rollouts makes the pods of a workload that drops a hook's `sleep`, so that they are refused.
     pub(in crate::cluster) fn is_of_old_rollouts(&self, workload: WorkloadRef<'_>) -> bool {
-        self.owner.installed.has_old_rollouts
+        self.owner.installed.recent_rollouts.agreed() == Some(false)
             && (workload.kind == WorkloadKind::Rollout || self.relations.taken_over.contains(workload.id))
     }
 }
 
 /// The versions that Flux, Argo CD, helmfile, a kustomization or another chart ask of a chart.
-fn of_charts(text: &str, chart: &str) -> Vec<(u32, u32)> {
+fn of_charts(document: &str, chart: &str) -> Vec<(u32, u32)> {
     /// Orders have their chart no deeper.
     const DEPTH: usize = 7;
-    let documents = if text.contains(chart) { yaml::documents(text) } else { Vec::new() };
+    if !document.contains("chart:") && !document.contains("repo") {
+        return Vec::new();
+    }
+    let parsed = yaml::parse(SourceId(0), document, 0..to_u32(document.len()));
+    let mut level: Vec<Node<'_>> = parsed.trees.iter().map(yaml::Tree::root).collect();
     let mut versions = Vec::new();
-    for document in documents.iter().filter_map(|it| text.get(it.start as usize..it.end as usize)) {
-        if !document.contains(chart) || !document.contains("chart:") && !document.contains("repo") {
-            continue;
-        }
-        let parsed = yaml::parse(SourceId(0), document, 0..to_u32(document.len()));
-        let mut level: Vec<Node<'_>> = parsed.trees.iter().map(yaml::Tree::root).collect();
-        for _ in 0..DEPTH {
-            versions.extend(level.iter().filter_map(|node| version_of(*node, chart)));
-            let below = level.iter().flat_map(|node| node.entries().map(|it| it.value).chain(node.items()));
-            level = below.filter(|node| !node.is_aliased()).collect();
-        }
+    for _ in 0..DEPTH {
+        versions.extend(level.iter().filter_map(|node| version_of(*node, chart)));
+        let below = level.iter().flat_map(|node| node.entries().map(|it| it.value).chain(node.items()));
+        level = below.filter(|node| !node.is_aliased()).collect();
     }
     versions
 }

@@ -236,9 +236,10 @@ impl Cluster<'_> {
         if refused || asked(annotations, "sidecar.istio.io/nativeSidecar", "true") {
             return None;
         }
-        let is_told = self.owner.installed.has_native_istio.filter(|_| !is_gateway);
+        let is_told = self.owner.installed.has_native_istio().filter(|_| !is_gateway);
         let is_regular = asked(annotations, "sidecar.istio.io/nativeSidecar", "false") || is_told == Some(false);
-        let version = istio_version(template, of_namespace("istio.io/rev")).or(self.owner.installed.istio);
+        let version = istio_version(template, of_namespace("istio.io/rev"))
+            .or_else(|| self.owner.installed.has_recent_istio().then_some(27));
         let may_be_native = self.kubernetes() >= ISTIO_NATIVE && !is_regular && version.is_none_or(|minor| minor >= 27);
         if may_be_native && version.is_some() && !is_gateway || is_told == Some(true) && !is_regular {
             return None;
@@ -266,11 +267,10 @@ impl Cluster<'_> {
             labels.get(inject).filter(|label| label.value.known().is_some_and(|value| value == "true"))
         });
         let asks = asks.or_else(|| template.labels.get("istio.io/rev").filter(|_| !is_gateway));
-        let is_for_all = of_namespace("istio-injection") == Some("enabled") || of_namespace("istio.io/rev").is_some();
+        let is_for_all = of_namespace("istio-injection") == Some("enabled");
         let asks = asks.or_else(|| annotations.get("sidecar.istio.io/nativeSidecar").filter(|_| is_for_all));
         let unread = unread(workload, ISTIO_CONFIG, &["terminationDrainDuration", "EXIT_ON_ZERO_ACTIVE_CONNECTIONS"]);
-        let by_version = || (is_for_all && version.is_some() && !is_gateway).then(|| workload.object.title());
-        let place = unread.or_else(|| asks.filter(|_| !may_be_native)?.value.place()).or_else(by_version)?;
+        let place = unread.or_else(|| asks.filter(|_| !may_be_native)?.value.place())?;
         Some(ProxyDrain { until, is_regular, ..ProxyDrain::by_default(Mesh::Istio, serves, place, unread.is_some()) })
     }
 

@@ -3,6 +3,7 @@
 
 use crate::cluster::signs::{blocks_of, values_of};
 use crate::cluster::{Cluster, WorkloadRef};
+use crate::model::is_custom;
 use crate::source::{SourceId, to_u32};
 use crate::yaml::{self, Node, Value};
 
@@ -23,6 +24,8 @@ enum Effect {
     Leaves,
     /// The same, in the applications that respect what Argo CD ignores.
     Ignores,
+    /// Argo CD ignores something in a list of a custom kind, which stays as it is in those applications.
+    IgnoresInList,
 }
 
 impl Cluster<'_> {
@@ -40,6 +43,11 @@ impl Cluster<'_> {
     /// Whether Argo CD ignores its number in all applications.
     pub(in crate::cluster) fn is_ignored_by_all(&self, workload: WorkloadRef<'_>) -> bool {
         self.effects_on(workload).any(|it| it == Effect::Ignores)
+    }
+
+    /// Whether it ignores something within a list of a custom resource in all of them.
+    pub(in crate::cluster) fn all_ignore_in_list(&self) -> bool {
+        self.owner.rescalers.iter().any(|it| it.effect == Effect::IgnoresInList)
     }
 
     fn effects_on(&self, WorkloadRef { object, .. }: WorkloadRef<'_>) -> impl Iterator<Item = Effect> {
@@ -78,11 +86,17 @@ impl Rescaler {
         });
         all.filter_map(|block| {
             let (kind, fields) = block.split_once(':')?;
-            let mut items = fields.lines().map(|line| line.trim_matches([' ', '-', '"', '\'', '\r']));
-            let kinds = if kind == "all" { Vec::new() } else { vec![kind.rsplit('_').next()?.to_owned()] };
-            items
-                .any(|item| ["/spec/replicas", ".spec.replicas", "kube-controller-manager"].contains(&item))
-                .then_some(Self { effect: Effect::Ignores, kinds, names: Vec::new(), namespaces: Vec::new() })
+            let items = || fields.lines().map(|line| line.trim_matches([' ', '-', '"', '\'', '\r']));
+            let (group, kind) = kind.rsplit_once('_').unwrap_or(("", kind));
+            let is_replicas = |it: &str| {
+                it.ends_with("spec/replicas") || it.ends_with(".spec.replicas") || it == "kube-controller-manager"
+            };
+            let (effect, kinds) = if items().any(is_replicas) {
+                (Effect::Ignores, Some(kind.to_owned()).filter(|it| it != "all"))
+            } else {
+                (is_custom(group) && items().any(|it| it.contains("[]"))).then_some((Effect::IgnoresInList, None))?
+            };
+            Some(Self { effect, kinds: kinds.into_iter().collect(), names: Vec::new(), namespaces: Vec::new() })
         })
     }
 

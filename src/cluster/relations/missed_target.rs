@@ -172,7 +172,9 @@ fn misgrouped_target(autoscaler: &Autoscaler) -> Option<MissedTarget<'_>> {
 /// where it knows both kinds.
 fn is_renamed(workload: &Object, name: &str, autoscaler: &Object) -> bool {
     let own = autoscaler.name();
-    let around = workload.name().split_once(name).filter(|_| own.contains(name));
+    let around = workload.name().split_once(name).filter(|(prefix, suffix)| {
+        (prefix.is_empty() || prefix.ends_with('-')) && (suffix.is_empty() || suffix.starts_with('-'))
+    });
     around.is_some_and(|(prefix, suffix)| own.starts_with(prefix) && own.ends_with(suffix))
 }
 

@@ -66,7 +66,7 @@ impl Cluster<'_> {
     /// Whether `RespectIgnoreDifferences=true` would keep all changes of some list from the cluster, in a workload's application.
     /// Source: argoproj/argo-cd#17694.
     pub fn would_freeze_list(&self, workload: WorkloadRef<'_>) -> bool {
-        self.is_synced(workload, |sync| !sync.respects && sync.ignores_in_list)
+        self.is_synced(workload, |sync| !sync.respects && (sync.ignores_in_list || self.all_ignore_in_list()))
     }
 
     /// Whether each sync of Argo CD replaces a workload as a whole, so that a field which is not written gets its default.

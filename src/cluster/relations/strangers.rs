@@ -38,11 +38,13 @@ pub(crate) struct Stranger {
     pub(in crate::cluster) title: String,
     sort: Sort,
     namespace: Option<String>,
+    /// The one that a release names for them, which no kustomization changes.
+    target: Option<String>,
     /// Some of their labels.
     labels: Labels,
     place: Span,
     /// Whether it is a workload, which the index finds itself wherever it is near.
-    is_workload: bool,
+    pub(in crate::cluster) is_workload: bool,
 }
 
 #[derive(Copy, Clone, PartialEq, Eq)]
@@ -69,6 +71,7 @@ impl Stranger {
                     title: format!("{} `{}`", object.kind.value, object.name()),
                     sort: Sort::Passing,
                     namespace: object.namespace().map(str::to_owned),
+                    target: None,
                     labels: pods.labels.clone(),
                     place: object.span,
                     is_workload: true,
@@ -120,7 +123,8 @@ impl Stranger {
         let all = mappings.into_iter().map(written).chain(own).map(|entries| Self {
             title: format!("{kind} `{name}`"),
             sort,
-            namespace: root.str_at(&["metadata", "namespace"]).filter(|_| kind != "HelmRelease").map(str::to_owned),
+            namespace: root.str_at(&["metadata", "namespace"]).map(str::to_owned),
+            target: spec.str_at(&["targetNamespace"]).map(str::to_owned),
             labels: Labels { entries, ..Labels::default() },
             place: object.span,
             is_workload: false,
@@ -162,7 +166,8 @@ impl Strangers {
     pub(in crate::cluster) fn of<'n>(all: &[Arc<Stranger>], namespace_at: impl Fn(Span) -> Option<&'n str>) -> Self {
         let mut by_value: HashMap<String, Vec<Placed>> = HashMap::default();
         for stranger in all {
-            let namespace = namespace_at(stranger.place).or(stranger.namespace.as_deref());
+            let namespace =
+                stranger.target.as_deref().or_else(|| namespace_at(stranger.place)).or(stranger.namespace.as_deref());
             // Many projects have one application in many variants.
             if stranger.is_workload && namespace.is_none() {
                 continue;

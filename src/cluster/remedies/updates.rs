@@ -140,7 +140,7 @@ impl Cluster<'_> {
             }
             None if self.owner.may_sync_on_server && !self.has_own_sync(workload) => ON_SERVER,
             None if self.owner.is_beside_flux && !self.has_own_sync(workload) => "Flux, if it applies this,",
-            None if self.is_applied_on_server(workload) => "`kubectl apply --server-side`",
+            None if self.is_applied_on_server(workload) => "`kubectl apply --server-side`, if it applies this,",
             None => return advice,
         };
         let (kubectl, resource) = (kubectl(workload.object), resource(workload.object));

@@ -38,7 +38,8 @@ pub struct Kustomize<'s> {
     read: Cache<'s>,
     heads: Cache<'s>,
     texts: Mutex<HashMap<SourceId, &'s str>>,
-    pub(super) bases: Mutex<HashMap<String, Arc<State<'s>>>>,
+    /// By their folders, and by whether they were built under a schema.
+    pub(super) bases: Mutex<HashMap<(String, bool), Arc<State<'s>>>>,
 }
 
 impl<'s> Kustomize<'s> {

@@ -345,7 +345,10 @@ fn merge_into<'s>(
         }
         restore(metadata, old, "namespace");
     }
-    merge.rivals.extend(rivals::lost_images(object, patch));
+    // What could not be read may bring a schema.
+    if !merge.is_open {
+        merge.rivals.extend(rivals::lost_images(object, patch));
+    }
 }
 
 fn operate<'s>(object: &mut Object<'s>, operations: &Node<'s>, how: &How<'_, 's>, merge: &mut Merge<'_>) {

@@ -9,7 +9,7 @@ use super::load::{Kustomization, NamedAs, Unusable};
 use super::object::Object;
 use super::read::{Documents, Input};
 use super::state::{Level, State};
-use crate::compose::value::Node;
+use crate::compose::value::{Node, Value};
 use crate::model::{Problem, ProblemKind};
 use crate::source::Span;
 
@@ -59,7 +59,10 @@ impl<'s> Kustomize<'s> {
             state.problems.push(help(problem, "name it under `components`"));
             return None;
         }
-        let known = self.bases.lock().unwrap_or_else(PoisonError::into_inner).get(folder).cloned();
+        // A schema holds for all that is built after it. Below its own kustomization it is taken to add the usual kinds.
+        let schema = state.schema.as_ref().map(|it| Node { value: Value::Null, place: it.place });
+        let key = (folder.to_owned(), schema.is_some());
+        let known = self.bases.lock().unwrap_or_else(PoisonError::into_inner).get(&key).cloned();
         if let Some(known) = known {
             let is_above = |inner: &String| level.all().any(|above| holds(inner, above));
             if !known.folders.iter().any(is_above) {
@@ -67,12 +70,13 @@ impl<'s> Kustomize<'s> {
             }
         }
         let mut new = State::default();
+        new.schema = schema;
         self.fill(&mut new, &kustomization, &Level { folder, above: Some(level), depth: level.depth + 1 });
         new.settle();
         let new = Arc::new(new);
         if !new.is_cut {
             let mut bases = self.bases.lock().unwrap_or_else(PoisonError::into_inner);
-            bases.insert(folder.to_owned(), Arc::clone(&new));
+            bases.insert(key, Arc::clone(&new));
         }
         Some(new)
     }
