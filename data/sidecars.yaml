@@ -57,6 +57,8 @@
 - {name: netshoot, role: aside, source: "https://github.com/nicolaka/netshoot"}
 - {name: aws-xray-daemon, role: aside, source: "https://docs.aws.amazon.com/xray/latest/devguide/xray-daemon.html"}
 - {name: cloudwatch-agent, role: aside, source: "https://docs.aws.amazon.com/AmazonCloudWatch/latest/monitoring/Install-CloudWatch-Agent.html"}
+- {name: dogstatsd, role: aside, source: "https://docs.datadoghq.com/developers/dogstatsd/"}
+- {name: pmm-client, role: aside, source: "https://docs.percona.com/percona-monitoring-and-management/"}
 - {name: statsd, role: aside, source: "https://github.com/statsd/statsd"}
 - {name: config-reloader, role: aside, source: "https://github.com/prometheus-operator/prometheus-operator/tree/main/cmd/prometheus-config-reloader"}
 - {name: configmap-reload, role: aside, source: "https://github.com/jimmidyson/configmap-reload"}

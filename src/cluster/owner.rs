@@ -39,6 +39,8 @@ pub(super) struct Owner {
     pub(super) has_gpu_pool: bool,
     /// The file with a policy that makes budgets in the cluster.
     pub(super) budget_maker: Option<String>,
+    /// The same for one that gives pods a hook.
+    pub(super) hook_maker: Option<String>,
     /// Whether EKS Auto Mode alone makes its load balancers, where anything tells.
     pub(super) is_auto_mode: Option<bool>,
     /// How the proxies of its Istio stop; of several, the soonest.

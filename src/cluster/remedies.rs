@@ -16,6 +16,7 @@ mod woken;
 
 use std::time::Duration;
 
+use crate::cluster::numbers::sibling::is_for_work;
 use crate::cluster::platform::alone::is_manager;
 use crate::cluster::{Cluster, ContainerRef, Feature, Of, StrategyKind, WorkloadRef, whole_seconds};
 use crate::model::{
@@ -60,6 +61,14 @@ impl Cluster<'_> {
             || workload.strategy.kind.is_unknown()
     }
 
+    /// Whether clients may go unanswered for as long as an old pod takes to stop: the next one waits for its end, or for its
+    /// port on the node.
+    pub fn keeps_clients_waiting(&self, workload: WorkloadRef<'_>) -> bool {
+        let has_to_wait = || self.is_unserved_while_stopping(workload) || self.listens_on_node(workload);
+        self.is_reached_by_node(workload) && self.containers(workload).any(|it| it.ports.iter().any(is_for_work))
+            || self.exposure_of(workload).is_some() && has_to_wait()
+    }
+
     /// Whether that may be an outage: the gap of each update gets longer, or the new pod finds its files locked.
     fn suffers_from_delay(&self, workload: WorkloadRef<'_>) -> bool {
         self.strategy_of(workload) == StrategyKind::Recreate || self.overlaps_on_files(workload)
@@ -86,7 +95,7 @@ impl Cluster<'_> {
     /// A repair by which a container waits as well: by a new hook, or by a longer one where it does nothing else.
     fn let_wait(&self, repair: Repair, container: ContainerRef<'_>, delay: i64) -> Option<Repair> {
         match container.pre_stop() {
-            None if self.has_hook(container) || self.has_misplaced_field(container) => None,
+            None if self.has_hook(container) || self.has_misplaced_field(container) || self.has_hook_maker() => None,
             None => {
                 let native = self.may_sleep(container);
                 let action = if native { sleep(delay) } else { exec(self.wait_command(container, delay)) };
@@ -201,12 +210,13 @@ impl Cluster<'_> {
         early.map(move |sibling| (sibling, delay)).chain(self.caught_up(container, delay))
     }
 
-    /// A repair, with a grace period. A spot node does not wait for a longer one, nor does Cluster Autoscaler.
+    /// A repair, with a grace period. A spot node does not wait for a longer one, nor does Cluster Autoscaler; the
+    /// next pod may have to.
     fn with_grace(&self, repair: Repair, workload: WorkloadRef<'_>, seconds: i64) -> Option<Repair> {
         let spec = self.template_of(workload)?.spec.block.as_ref()?.span;
         let cut_off = self.spot_of(workload).is_some_and(|spot| spot.notice < seconds);
         let too_long = seconds > self.thresholds.autoscaler_grace_limit;
-        Some(repair.risky_if(cut_off || too_long).set(spec, &[GRACE], seconds))
+        Some(repair.risky_if(cut_off || too_long || self.keeps_clients_waiting(workload)).set(spec, &[GRACE], seconds))
     }
 }
 

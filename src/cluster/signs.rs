@@ -26,6 +26,8 @@ pub(crate) enum Sign {
     SyncOnServer,
     /// A policy makes budgets.
     BudgetMaker,
+    /// A policy gives pods a hook.
+    HookMaker,
     /// EKS Auto Mode makes load balancers.
     AutoMode,
     /// The AWS Load Balancer Controller does.
@@ -50,6 +52,7 @@ impl Sign {
             (has(|kind| kind == "NodePool") && text.contains(".com/gpu")).then_some(Self::GpuPool),
             (source.within_project().contains("values") && syncs_on_server(text)).then_some(Self::SyncOnServer),
             (has(|kind| kind.ends_with("Policy")) && makes_budgets(text)).then_some(Self::BudgetMaker),
+            adds_hooks(objects, text).then_some(Self::HookMaker),
             names_class(settings, "eks.amazonaws.com/").then_some(Self::AutoMode),
             names_class(settings, ".k8s.aws/").then_some(Self::AwsController),
             MeshDefault::of(settings).map(Self::Mesh),
@@ -72,6 +75,7 @@ impl Cluster<'_> {
             _ if Purpose::of(source) >= Purpose::Aside => {}
             Sign::BudgetMaker => owner.budget_maker = first(owner.budget_maker.take()),
             _ if Purpose::of(source) == Purpose::Lesson => {}
+            Sign::HookMaker => owner.hook_maker = first(owner.hook_maker.take()),
             Sign::AutoMode => owner.is_auto_mode = owner.is_auto_mode.or(Some(true)),
             Sign::AwsController => owner.is_auto_mode = Some(false),
             Sign::Mesh(default) => owner.mesh = owner.mesh.into_iter().chain([*default]).min(),
@@ -81,6 +85,19 @@ impl Cluster<'_> {
             Sign::Stranger(stranger) => owner.heard_of.push(Arc::clone(stranger)),
         }
     }
+}
+
+/// Whether a policy of Kyverno, Gatekeeper or Kubernetes itself writes a preStop hook into what it admits.
+fn adds_hooks(objects: &[Object], text: &str) -> bool {
+    objects.iter().any(|object| {
+        let has =
+            |word| text.get(object.span.start as usize..object.span.end as usize).is_some_and(|it| it.contains(word));
+        let mutates = match object.kind.as_str() {
+            "ClusterPolicy" | "Policy" => has("mutate:"),
+            kind => ["Assign", "MutatingAdmissionPolicy", "MutatingPolicy"].contains(&kind),
+        };
+        mutates && has("preStop")
+    })
 }
 
 /// Whether a text has the option of Argo CD's applications to apply on the server, in a list and in no comment.

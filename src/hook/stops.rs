@@ -333,7 +333,7 @@ fn is_stop_path(path: &str) -> bool {
     let path = path.trim_end_matches('/');
     // With `graceful` Envoy's listeners stay open for its drain time, 10 minutes by default.
     // Source: envoy `source/server/admin/listeners_handler.cc`, `startDrainSequence`.
-    if path.ends_with("drain_listeners") && query.contains("graceful") {
+    if path.ends_with("drain_listeners") && query.contains("graceful") || query.contains("delay=") {
         return false;
     }
     // A part stops while the process goes on to answer: the consumers of a queue, an ingester of Loki, Cortex or Mimir.

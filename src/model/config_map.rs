@@ -78,6 +78,7 @@ const WORDS: &[&str] = &[
     "PROCESS_ROLES",
     "INSYNC_REPLICAS",
     "insync.replicas",
+    "cluster-enabled",
     "replication_factor",
     "REPLICATION_FACTOR",
     "_REPLICA_SET_",
@@ -91,6 +92,8 @@ const WORDS: &[&str] = &[
     "Data Source=",
     "LEADER_ELECT",
     "SESSION_DRIVER",
+    "SESSION_STORE",
+    "SESSION_TYPE",
     "FILESYSTEM_D",
     "MQTT_CLIENT_ID",
     "SCHEDULER",
@@ -101,6 +104,8 @@ const WORDS: &[&str] = &[
     "DDL_AUTO",
     "FLYWAY",
     "LIQUIBASE",
+    // What a Vault agent does.
+    "auto_auth",
     // Where nginx says that it runs.
     "nginx.pid",
     // Where a server keeps its data, and whether it has any of its own.

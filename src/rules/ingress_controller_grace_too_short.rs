@@ -45,7 +45,9 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         let elsewhere = cluster.leave_spot(container.workload, least - 1).filter(|_| short);
         // To wait only helps where something sends the requests elsewhere meanwhile.
         let waits_in_vain = !short && !lacks && cluster.is_reached_by_node(container.workload);
-        let widens_gap = short && cluster.is_unserved_while_stopping(container.workload);
+        let widens_gap = short
+            && (cluster.is_unserved_while_stopping(container.workload)
+                || cluster.keeps_clients_waiting(container.workload));
         let is_plain = elsewhere.is_none() && !waits_in_vain && !widens_gap;
         let repair = repair(cluster, container, short, lacks, closes).filter(|_| is_plain);
         let flag = format!("`{}` to its arguments", grace_flag(cluster, container));

@@ -8,7 +8,8 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         let replicas = cluster.replicas_of(workload);
         let Some(lowest) = replicas.lowest.filter(|lowest| *lowest >= 2) else { continue };
         // Without clients, of several that elect a leader only one has something to do.
-        let are_members = || workload.is_stateful() && !cluster.elects_leader(workload);
+        let are_members =
+            || workload.is_stateful() && !cluster.elects_leader(workload) && !cluster.only_works_off(workload);
         if (exposure.is_none() && !are_members()) || !cluster.lacks_budget(workload) {
             continue;
         }

@@ -29,6 +29,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
             .repair(cluster.add_delay(container, cluster.due_delay(container)));
         if is_asked_again
             || only_drains
+            || cluster.has_hook_maker() && !cluster.has_hook(container)
             || cluster.serves_as_member(container)
             || cluster.answers_only_api_server(container.workload)
         {

@@ -36,7 +36,9 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         let is_held = |need| matches!(need, Need::Claim(held) if cluster.doubt_about(workload, held).is_none());
         let harm = if has_to_move && stops_first {
             "on the same node both use one data folder until the first has stopped"
-        } else if store.is_on_disk() || obstacles.iter().any(|it| is_held(it.need)) {
+        } else if (store.is_on_disk() || obstacles.iter().any(|it| is_held(it.need)))
+            && !cluster.is_kept_on_one_node(workload)
+        {
             "on another node it waits for the volume and the update never ends, on the same node both use one data folder"
         } else if store.is_on_node() && !cluster.is_kept_on_one_node(workload) {
             "on the same node both use one data folder, on another node it begins with an empty one"

@@ -34,12 +34,15 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
             (false, false) => Severity::Info,
         };
         let replicas = workload.replicas.place().unwrap_or_else(|| workload.head());
+        let is_meant = several.down >= several.pods && cluster.may_mind_old_version(workload);
+        let unless = if is_meant { ", if the old version works beside the new one, and on its data" } else { "" };
+        let repair = workload.set_rolling(Repair::safe("write `maxUnavailable: 1`"), &[("maxUnavailable", 1)]);
         out.push(
             Finding::at(several.amount.place(), message)
                 .label(format!("{} at a time", count(several.down, "pod")))
                 .because(replicas, count(several.pods, "pod"))
-                .help("write `maxUnavailable: 1`, or remove the line")
-                .repair(workload.set_rolling(Repair::safe("write `maxUnavailable: 1`"), &[("maxUnavailable", 1)]))
+                .help(format!("write `maxUnavailable: 1`, or remove the line{unless}"))
+                .repair(repair.filter(|_| !is_meant))
                 .severity(severity)
                 .about(workload.subject()),
         );

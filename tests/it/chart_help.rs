@@ -533,3 +533,24 @@ fn a_share_of_none_is_not_empty_to_a_template() {
     write("templates/web.yaml", &served(strategy));
     advises(&chart, "rollout-drops-all-pods", "in the values that is `\"0%\"`");
 }
+
+#[test]
+fn the_default_of_one_pod_is_for_nobody_where_each_script_asks_for_more() {
+    let Some((chart, write)) = begin_chart("charts/web") else { return };
+    write(".git/HEAD", "");
+    write("charts/web/values.yaml", "replicas: 1\n");
+    write("charts/web/templates/web.yaml", &WEB.replace("replicas: 3", "replicas: {{ .Values.replicas }}"));
+    write("charts/web/templates/budget.yaml", &format!("{BUDGET_OF_WEB}  minAvailable: 1\n"));
+    write("live.yaml", "replicas: 3\n");
+    for (script, severity) in [
+        ("helm upgrade web ./charts/web --set replicas=3\n", "info"),
+        ("helm upgrade web charts/web -f live.yaml\n", "info"),
+        ("helm upgrade web charts/web --set replicas=1\n", "error"),
+        ("helm upgrade web charts/other --set replicas=3\n", "error"),
+        ("helm upgrade web charts/web --set replicas=3\nhelm install trial charts/web\n", "error"),
+    ] {
+        write("deploy.sh", script);
+        let report = report(chart.path(), &["--isolated", "--select", "pdb-blocks-eviction"]);
+        assert_eq!(report["diagnostics"][0]["severity"], severity, "{script}");
+    }
+}

@@ -422,3 +422,19 @@ fn a_container_that_a_patch_leaves_without_an_image_is_one_finding() {
         assert_eq!(said, [is_lost, !is_lost], "{out}");
     }
 }
+
+#[test]
+fn flux_leaves_replicas_that_it_is_told_to_ignore() {
+    let scaler = "apiVersion: autoscaling/v2\nkind: HorizontalPodAutoscaler\nmetadata: {name: tide}\n\
+                  spec: {scaleTargetRef: {apiVersion: apps/v1, kind: Deployment, name: tide}, maxReplicas: 9}\n";
+    let order = "apiVersion: kustomize.toolkit.fluxcd.io/v1\nkind: Kustomization\nmetadata: {name: tide}\n\
+                 spec:\n  path: ./k8s\n  ignore:\n    - paths: [/spec/replicas]\n      target: {kind: Deployment}\n";
+    assert_silenced("replicas-fight-autoscaler", scaler, order, ("kind: Deployment", "kind: StatefulSet"));
+}
+
+#[test]
+fn a_proxy_config_lets_the_proxies_wait() {
+    let config = "apiVersion: networking.istio.io/v1beta1\nkind: ProxyConfig\nmetadata: {name: all}\n\
+                  spec:\n  environmentVariables:\n    EXIT_ON_ZERO_ACTIVE_CONNECTIONS: 'true'\n";
+    assert_silenced("mesh-drain-shorter-than-prestop", "", config, ("'true'", "'false'"));
+}

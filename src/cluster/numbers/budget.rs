@@ -113,16 +113,21 @@ impl Cluster<'_> {
             "task",
             "tasks",
             "session",
+            "actions",
         ];
+        /// Labels of the agents of Jenkins, and of Tekton's tasks.
+        const OF_BUILDS: &[(&str, &str)] =
+            &[("jenkins", "agent"), ("jenkins", "slave"), ("app.kubernetes.io/managed-by", "tekton-pipelines")];
         let labels = budget.body.selector.iter().flat_map(|selector| &selector.labels.entries);
         // `jobs-api` is a server.
         let wanted = budget.body.selector.iter().flat_map(Selector::wanted);
+        let is_of_builds = budget.body.selector.iter().flat_map(Selector::wanted).any(|it| OF_BUILDS.contains(&it));
         let values = wanted.filter_map(|(_, value)| value.rsplit('-').next());
         let expressions = budget.body.selector.iter().flat_map(|selector| &selector.expressions);
         let keys = labels.map(|label| &label.key).chain(expressions.filter_map(|expression| expression.key.known()));
         let mut words = keys.flat_map(|key| key.split(['-', '_', '.', '/'])).chain(values);
         self.workloads_of_budget(budget).next().is_none()
-            && (words.any(|word| OF_WORK.contains(&word)) || self.has_job_maker_near(budget.object))
+            && (is_of_builds || words.any(|word| OF_WORK.contains(&word)) || self.has_job_maker_near(budget.object))
     }
 
     /// Whether a budget would let all pods of a workload go at once, too, if it selected them: then it changes nothing.

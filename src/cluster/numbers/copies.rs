@@ -23,10 +23,31 @@ impl Cluster<'_> {
         };
         let copies = told(COPIES).into_iter().chain(self.replicas_of(workload).lowest).min();
         told(COPIES) == Some(1)
+            || self.is_too_small_for_copies(workload)
             || told(&[OTHERS]) == Some(0)
             || told(&[NEEDED])
                 .zip(copies)
                 .is_some_and(|(needed, copies)| needed >= copies && !self.has_running_peer(workload))
+    }
+
+    /// Whether a cluster of Redis has fewer than a replica for each of its three masters, or MinIO or Typesense has two members,
+    /// which both have to take a write.
+    /// Source: <https://redis.io/docs/latest/operate/oss_and_stack/management/scaling/>, minio `docs/distributed/README.md`,
+    /// <https://typesense.org/docs/guide/high-availability.html>
+    fn is_too_small_for_copies(&self, workload: WorkloadRef<'_>) -> bool {
+        let Some(pods) = self.replicas_of(workload).lowest.filter(|_| !self.has_running_peer(workload)) else {
+            return false;
+        };
+        self.containers(workload).any(|container| {
+            let mut words = self
+                .texts_of(container)
+                .into_iter()
+                .flat_map(|(_, text)| text.lines())
+                .filter(|line| !line.trim_start().starts_with('#'))
+                .flat_map(str::split_whitespace);
+            pods == 2 && matches!(container.image_name(), Some("minio" | "typesense"))
+                || pods < 6 && words.any(|it| it.ends_with("cluster-enabled")) && words.next() == Some("yes")
+        })
     }
 
     /// The numbers in the variables, options and files of a workload, by the letters of their names.

@@ -87,6 +87,8 @@ struct OwnDelay {
     #[serde(default)]
     word: Option<String>,
     #[serde(default)]
+    name: Option<String>,
+    #[serde(default)]
     variable: Option<String>,
     #[serde(default)]
     image: Option<String>,
@@ -127,6 +129,14 @@ impl OwnDelay {
     }
 }
 
+/// The row for a name in whatever style: `--server.shutdown-delay`, `Shutdown__DelaySeconds`.
+fn delay_by_name(name: &str) -> Option<&'static OwnDelay> {
+    let letters = name.to_ascii_lowercase().replace(|it: char| !it.is_ascii_lowercase(), "");
+    let may_be_one =
+        ["delay", "sleep", "wait"].iter().any(|word| letters.contains(word)) && !letters.contains("timeout");
+    OWN_DELAYS.iter().filter(|_| may_be_one).find(|row| row.name.as_deref().is_some_and(|it| letters.contains(it)))
+}
+
 /// The times that a container's flags and variables name for staying on after the stop signal, with their places.
 pub(super) fn own_delays(container: ContainerRef<'_>) -> impl Iterator<Item = (Duration, Span)> {
     told_delays(container).filter_map(|(row, time, place)| Some((row.time?.read(time?)?, place)))
@@ -150,7 +160,9 @@ fn told_delays(container: ContainerRef<'_>) -> impl Iterator<Item = (&OwnDelay, 
     let flags = words().zip(next).filter_map(move |((word, place), next)| {
         let flag = word.trim_start_matches('-');
         let is_other = |name: &str| container.image_name() == Some(name);
-        let row = OWN_DELAYS.iter().find(|row| row.is_told_by(flag) && !row.but.as_deref().is_some_and(is_other))?;
+        let row = OWN_DELAYS.iter().find(|row| row.is_told_by(flag) && !row.but.as_deref().is_some_and(is_other));
+        let name = word.split_once('=').map(|(name, _)| name).or(word.starts_with('-').then_some(word));
+        let row = row.or_else(|| delay_by_name(name?))?;
         let time = word.split_once('=').map(|(_, value)| value).or(next);
         Some((row, time.map(|time| time.trim_matches(['"', '\'', ';'])), place))
     });
@@ -166,17 +178,24 @@ fn words_of(script: &str) -> impl Iterator<Item = &str> {
 
 /// The delay that a variable of this name asks for.
 fn delay_of_variable(name: &str) -> Option<&'static OwnDelay> {
-    OWN_DELAYS.iter().find(|row| row.variable.as_deref().is_some_and(|known| name.contains(known)))
+    OWN_DELAYS
+        .iter()
+        .find(|row| row.variable.as_deref().is_some_and(|known| name.contains(known)))
+        .or_else(|| delay_by_name(name))
 }
 
-/// Whether a file of settings lets Traefik, Caddy, CoreDNS, Quarkus or HAProxy go on accepting requests after the stop signal.
+/// Whether a file of settings lets Traefik, Caddy, CoreDNS, Quarkus, HAProxy or an application go on accepting requests after
+/// the stop signal.
 fn sets_delay(path: &str, text: &str, least: Duration) -> bool {
     let (keys, unit): (&[&str], _) = if path.ends_with("haproxy.cfg") {
         (&["grace "], "ms")
     } else {
-        (&["requestAcceptGraceTimeout", "shutdown_delay", "lameduck ", "quarkus.shutdown.delay"], "s")
+        (&["requestAcceptGraceTimeout", "shutdown_delay", "lameduck "], "s")
     };
-    let mut times = text.lines().filter_map(|line| keys.iter().find_map(|key| line.trim_start().strip_prefix(key)));
+    let mut times = text.lines().map(str::trim_start).filter(|line| !line.starts_with('#')).filter_map(|line| {
+        let by_name = || line.split_once([':', '=']).filter(|(key, _)| delay_by_name(key).is_some()).map(|it| it.1);
+        keys.iter().find_map(|key| line.strip_prefix(key)).or_else(by_name)
+    });
     times.any(|time| lasts(time.split('#').next().unwrap_or(time), unit, least))
         && !text.contains("shutdown.delay-enabled=false")
 }

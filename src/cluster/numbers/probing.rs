@@ -17,6 +17,9 @@ const DEFAULT_FAILURES: i64 = 3;
 /// How paths end at which a server says no more than that it is there.
 const TRIVIAL: &[&str] =
     &["", "ping", "pong", "live", "livez", "liveness", "alive", "up", "heartbeat", "index.html", "favicon.ico"];
+/// The pages of servers that answer the first one while they load.
+/// Source: <https://prometheus.io/docs/prometheus/latest/management_api/>, <https://qdrant.tech/documentation/guides/monitoring/>
+const EARLY_AND_LATE: [(&str, &str); 2] = [("/-/healthy", "/-/ready"), ("/livez", "/readyz")];
 /// Headers that say who asks, often `x-liveness-probe`, and not what.
 const ASKERS: [&str; 2] = ["Cookie", "User-Agent"];
 
@@ -113,8 +116,8 @@ impl Cluster<'_> {
 }
 
 impl Probe {
-    /// Whether another probe asks for the same page, and for more by a query: `/health` and `/health?ready=1`; or for
-    /// another service of gRPC.
+    /// Whether another probe asks for the same page, and for more by a query: `/health` and `/health?ready=1`; for the
+    /// page by which a server that listens from its start says that it has loaded; or for another service of gRPC.
     pub fn asks_less_than(&self, other: &Self) -> bool {
         if let [Some(Action::Grpc { service: own, .. }), Some(Action::Grpc { service: theirs, .. })] =
             [self, other].map(|probe| probe.action.as_ref().map(|action| &action.value))
@@ -125,9 +128,9 @@ impl Probe {
             Action::HttpGet { path, .. } => path.known().cloned(),
             _ => None,
         };
-        path(self)
-            .zip(path(other))
-            .is_some_and(|(own, other)| other.split_once('?').is_some_and(|(page, _)| page == own))
+        path(self).zip(path(other)).is_some_and(|(own, other)| {
+            other.split_once('?').is_some_and(|(page, _)| page == own) || EARLY_AND_LATE.contains(&(&own, &other))
+        })
     }
 
     /// How long it waits after the container's start; `None` when that is only known later.

@@ -5,7 +5,7 @@ use std::time::Duration;
 use super::own_delay::{own_delays, stays_only_in_use};
 use crate::cluster::platform::data::{CONSOLES, holds};
 use crate::cluster::platform::image::{is_gateway_proxy, is_sidecar, only_follows, serves_others, watches};
-use crate::cluster::platform::workers::only_fetches;
+use crate::cluster::platform::workers::{is_called_a_worker, only_fetches};
 use crate::cluster::relations::exposure::probes;
 use crate::cluster::{Cluster, ContainerRef, Feature, WorkloadRef, whole_seconds};
 use crate::hook::{Entrypoint, Pid1, StopAction};
@@ -74,13 +74,19 @@ impl Cluster<'_> {
 
     /// Whether the others of its pod may need a container that clients do not reach themselves.
     pub(in crate::cluster) fn serves_siblings(&self, container: ContainerRef<'_>) -> bool {
-        let is_helper = serves_others(container.container);
+        let is_helper = serves_others(container.container) && !self.only_renders_secrets(container);
         // What is called as its workload is what the pod is there for.
         let only_watches = watches(container.container) && container.name() != container.workload.object.name();
         // Its port is for probes.
         let is_worker = || {
             let is_alone = |entry: &Entrypoint| entry.shell.is_none() || entry.pid1 == Pid1::Exec;
+            let is_probed =
+                |port: &ContainerPort| port.port.known().is_some_and(|it| probes(container, &PortRef::Number(*it)));
             self.process_of(container).is_some_and(|it| is_alone(it.entry) && it.fetches())
+                || is_called_a_worker(container.name())
+                    && container.ports.iter().all(is_probed)
+                    && !self.is_upstream(container)
+                    && !self.is_called_within(container)
         };
         let is_console = || container.image_name().is_some_and(|name| holds(&CONSOLES, name));
         let is_aside = is_sidecar(container.container) || only_watches || is_worker() || is_console();
@@ -93,6 +99,21 @@ impl Cluster<'_> {
             && !self.is_exposed(container)
             && !self.does_chores_beside(container)
             && !only_fetches(container)
+    }
+
+    /// Whether another container of its pod is told the number of one of its ports.
+    fn is_called_within(&self, container: ContainerRef<'_>) -> bool {
+        let others = self.containers(container.workload).filter(|other| other.index != container.index);
+        let mut words =
+            others.flat_map(|it| self.texts_of(it)).flat_map(|it| it.1.split(|c: char| !c.is_ascii_digit()));
+        words.any(|word| container.ports.iter().any(|port| port.port.known().is_some_and(|it| word.parse() == Ok(*it))))
+    }
+
+    /// Whether the settings of a Vault agent let it write files, and answer nobody.
+    /// Source: <https://developer.hashicorp.com/vault/docs/agent-and-proxy/agent>
+    fn only_renders_secrets(&self, container: ContainerRef<'_>) -> bool {
+        let says = |word: &str| self.texts_of(container).iter().any(|(_, text)| text.contains(word));
+        container.image_name() == Some("vault") && says("auto_auth") && !says("listener")
     }
 
     /// The siblings that a container may need, and that would stop before it if it waited for so long, or too soon

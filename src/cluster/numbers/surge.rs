@@ -177,6 +177,13 @@ impl Cluster<'_> {
         })
     }
 
+    /// Whether its owner counts on room for a pod more than a workload has at its fewest: an autoscaler may more than double them.
+    pub fn has_room_to_grow(&self, workload: WorkloadRef<'_>) -> bool {
+        self.autoscalers_of(workload).any(|it| {
+            it.minimum().zip(it.max.known()).is_some_and(|(least, most)| *most > least.max(1).saturating_mul(2))
+        })
+    }
+
     /// How many pods of a workload can run at once, where they keep apart and name all zones or nodes that they may be on.
     pub fn places_for(&self, workload: WorkloadRef<'_>) -> Option<i64> {
         let key = self.keeps_apart(workload)?.1.topology_key.known()?;

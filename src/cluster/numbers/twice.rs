@@ -154,9 +154,13 @@ impl Cluster<'_> {
     pub fn has_reason_for_turns(&self, workload: WorkloadRef<'_>) -> bool {
         self.may_need_turns(workload)
             || self.keeps_apart(workload).is_some()
-            || self.migrates(workload)
             || workload.strategy.has_hooks
-            || self.takes_one_version(workload)
+            || self.may_mind_old_version(workload)
+    }
+
+    /// Whether a new pod changes the database under the old ones, or may not be able to join them.
+    pub fn may_mind_old_version(&self, workload: WorkloadRef<'_>) -> bool {
+        self.migrates(workload) || self.takes_one_version(workload)
     }
 
     /// Whether a pod that is meant to work alone still does when an update has started the next one.

@@ -246,8 +246,12 @@ impl Cluster<'_> {
             let mut variables = self.containers(workload).flat_map(|container| self.mapped_variables(container));
             variables.find(|(.., value)| is_embedded(value)).map(|(place, ..)| (place, OWN_DATABASE))
         };
+        let in_file = || {
+            let mut files = self.containers(workload).flat_map(|container| self.mounted_files(container));
+            files.find(|file| file.text.value.lines().any(names_embedded)).map(|file| (file.text.place(), OWN_DATABASE))
+        };
         let called = || Some((self.undeclared_port_of_store(workload)?, LISTENS_AS_STORE));
-        self.containers(workload).find_map(state_in).or_else(mapped).or_else(called)
+        self.containers(workload).find_map(state_in).or_else(mapped).or_else(in_file).or_else(called)
     }
 
     /// Where a Service calls the port of a store in pods that declare none.
@@ -284,7 +288,9 @@ fn has_part(name: &str, words: &[&str]) -> bool {
 /// Why a variable is for one pod.
 fn sign_in_variable(name: &str, value: &str) -> Option<&'static str> {
     match (name, value) {
-        ("SESSION_DRIVER", "file") => Some("each of its pods has sessions of its own"),
+        ("SESSION_DRIVER" | "SESSION_STORE" | "SESSION_TYPE", "file" | "filesystem" | "memory") => {
+            Some("each of its pods has sessions of its own")
+        }
         ("FILESYSTEM_DISK" | "FILESYSTEM_DRIVER", "local" | "public") => {
             Some("each of its pods may have uploads of its own")
         }
@@ -384,6 +390,17 @@ fn is_embedded(value: &str) -> bool {
         || is_file && ending == Some("db")
 }
 
+/// Whether a line of a file of settings chooses such a database: `type: sqlite3`, `url=jdbc:h2:file:./shop`.
+fn names_embedded(line: &str) -> bool {
+    let setting = line.split_once([':', '=']).filter(|(key, _)| !key.contains(['#', ';', '/']));
+    setting.is_some_and(|(key, value)| {
+        let value = value.trim_matches([' ', '"', '\'', ',']);
+        has_part(key, &["client", "dialect", "driver", "dsn", "engine", "type", "uri", "url"])
+            && (value.contains("sqlite") || value.starts_with("jdbc:"))
+            && is_embedded(value)
+    })
+}
+
 /// Whether a flag or a variable names the folder of a server's data.
 fn names_data(name: &str) -> bool {
     let backwards = || name.bytes().rev().filter(u8::is_ascii_alphabetic).map(|letter| letter.to_ascii_lowercase());
@@ -401,7 +418,11 @@ fn state_in(container: ContainerRef<'_>) -> Option<(Span, &'static str)> {
     const OWN_DATA: &str = "it may keep data of its own";
     let own = container.container;
     let words = || own.words().flatten().flat_map(str::split_whitespace);
-    let names_one = |it: &&EnvVar| it.value.as_deref().map_or_else(|| it.name.contains("SQLITE"), is_embedded);
+    let names_one = |it: &&EnvVar| match it.value.as_deref() {
+        Some("memory") => has_part(&it.name, &["dsn", "datastore"]),
+        Some(value) => is_embedded(value),
+        None => it.name.contains("SQLITE"),
+    };
     if let Some(variable) = own.env.iter().find(names_one) {
         return Some((variable.place, OWN_DATABASE));
     }

@@ -271,6 +271,7 @@ fn is_alb(route: Of<'_, Route>) -> bool {
 /// Source: <https://cloud.google.com/kubernetes-engine/docs/concepts/ingress#gke-ingress-controller-behavior>
 fn is_of_google(route: Of<'_, Route>) -> bool {
     route.object.kind.value != "VirtualService"
+        && route.body.gateways.is_empty()
         && !route.is_of_proxy
         && class_of(route).is_none_or(|class| class.starts_with("gce"))
 }

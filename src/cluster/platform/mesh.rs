@@ -53,12 +53,19 @@ pub(crate) enum MeshDefault {
 }
 
 impl MeshDefault {
-    /// What `defaultConfig` says in an `IstioOperator`, the values of istiod's chart, or its ConfigMap.
+    /// What `defaultConfig` says in an `IstioOperator`, the values of istiod's chart or its ConfigMap, or a
+    /// `ProxyConfig` without a selector.
     pub(in crate::cluster) fn of(text: &str) -> Option<Self> {
         const KEY: &str = "defaultConfig:";
         let written = || blocks_of(KEY, text).filter_map(Self::told_by).min();
         let installs = || text.contains("\nkind: IstioOperator") && !text.contains("profile: empty");
-        text.contains(KEY).then(written).flatten().or_else(|| installs().then_some(Self::Drains(ISTIO_DRAIN)))
+        let is_for_all = |it: &&str| it.contains("kind: ProxyConfig") && !it.contains("selector:");
+        let of_resource = || text.split("\n---").filter(is_for_all).find_map(Self::told_by);
+        text.contains(KEY)
+            .then(written)
+            .flatten()
+            .or_else(|| text.contains("kind: ProxyConfig").then(of_resource)?)
+            .or_else(|| installs().then_some(Self::Drains(ISTIO_DRAIN)))
     }
 
     fn told_by(config: &str) -> Option<Self> {

@@ -116,7 +116,7 @@ impl Cluster<'_> {
             Storage::HostPath(path) if begins(path, &["/etc/", "/usr/"]) && !volume.is_on_every_node() => Some(path),
             _ => None,
         });
-        let has_address = self.listens_on_node(workload);
+        let has_address = self.listens_on_node(workload) || self.services_of(workload).any(|it| it.has_external_ips);
         let folder = folder.map(|path| format!("once other nodes have the same files in `{path}`"));
         folder.or_else(|| has_address.then(|| "once no client counts on the address of that node".to_owned()))
     }

@@ -1,5 +1,5 @@
 //! Programs that decide about replicas while they apply a manifest, and whose work is not built here: ytt, Garden, Karmada,
-//! kapp, and Argo CD by its own settings.
+//! kapp, and Flux and Argo CD by their own settings.
 
 use crate::cluster::signs::{blocks_of, values_of};
 use crate::cluster::{Cluster, WorkloadRef};
@@ -64,7 +64,7 @@ impl Cluster<'_> {
 impl Rescaler {
     /// Those in the text of a file.
     pub(in crate::cluster) fn all_in(text: &str) -> impl Iterator<Item = Self> {
-        const MARKS: [&str; 4] = [OVERLAY, "patchResources", "overriders", "rebaseRules"];
+        const MARKS: [&str; 5] = [OVERLAY, "patchResources", "overriders", "rebaseRules", "  ignore:"];
         let may_have = text.contains("replicas") && MARKS.iter().any(|mark| text.contains(mark));
         let documents = if may_have { yaml::documents(text) } else { Vec::new() };
         let all = documents.into_iter().filter_map(|range| {
@@ -101,7 +101,8 @@ impl Rescaler {
     }
 
     /// Sources: <https://carvel.dev/ytt/docs/latest/ytt-overlays/>, <https://carvel.dev/kapp/docs/latest/hpa-deployment-rebase/>,
-    /// <https://docs.garden.io/reference/action-types/deploy/kubernetes>, karmada `pkg/apis/policy/v1alpha1/override_types.go`.
+    /// <https://docs.garden.io/reference/action-types/deploy/kubernetes>, karmada `pkg/apis/policy/v1alpha1/override_types.go`,
+    /// fluxcd/kustomize-controller#1627.
     fn of(overlay: Option<&str>, document: &str) -> Option<Vec<Self>> {
         let writes = |patch: &str| values_of("replicas", patch).next().map(|it| Effect::Writes(it.parse().ok()));
         if let Some(matcher) = overlay {
@@ -122,6 +123,9 @@ impl Rescaler {
                 rule.at(&["path"]).or_else(|| rule.at(&["paths"])).is_some_and(|it| it.text().contains("replicas"))
                     && first.is_some_and(|first| first.value() == Value::Str("existing"))
             };
+            Some(rules.items().filter(leaves).map(|it| Self::new(Effect::Leaves, it.text())).collect())
+        } else if let Some(rules) = root.at(&["spec", "ignore"]).filter(|_| document.contains("kustomize.toolkit.")) {
+            let leaves = |rule: &Node<'_>| rule.at(&["paths"]).is_some_and(|it| it.text().contains("/spec/replicas"));
             Some(rules.items().filter(leaves).map(|it| Self::new(Effect::Leaves, it.text())).collect())
         } else {
             let selectors = root.at(&["spec", "resourceSelectors"])?;

@@ -1,6 +1,6 @@
 //! Programs that fetch their work themselves, from a queue or by the clock, and answer no requests.
 
-use crate::cluster::{Cluster, ContainerRef};
+use crate::cluster::{Cluster, ContainerRef, WorkloadRef};
 
 /// Programs that take jobs from a queue.
 const PROGRAMS: &[&str] = &["celery", "resque", "sidekiq"];
@@ -22,6 +22,13 @@ const FETCHERS: &[(&str, Option<&str>)] = &[
 ];
 
 impl Cluster<'_> {
+    /// Whether the pods of a workload take their work from a queue, and have neither ports nor data for one another.
+    pub fn only_works_off(&self, workload: WorkloadRef<'_>) -> bool {
+        let mut containers = self.containers(workload);
+        containers.all(|it| it.ports.is_empty() && (workload.takes_work() || only_fetches(it)))
+            && !self.keeps_data(workload)
+    }
+
     /// The word of a container's command that tells that it takes jobs from a queue.
     pub fn worker_word<'c>(&self, container: ContainerRef<'c>) -> Option<&'c str> {
         let words: Vec<&str> = container.container.words().flatten().flat_map(str::split_whitespace).collect();

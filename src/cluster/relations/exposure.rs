@@ -45,8 +45,8 @@ impl Cluster<'_> {
         (!answers_nobody && !self.is_asked_for_health(workload, service)).then_some(service.id)
     }
 
-    /// Whether a Service within the cluster only shows the ports where a workload counts, or where its probes ask if it takes
-    /// its work from a queue or a clock.
+    /// Whether a Service within the cluster only shows the ports where a workload counts, or where its probes or
+    /// Prometheus ask if it takes its work from a queue or a clock.
     fn is_asked_for_health(&self, workload: WorkloadRef<'_>, service: Of<'_, Service>) -> bool {
         // Services that a chart gives to all its workloads lead nowhere here.
         let shows_none = || self.containers(workload).all(|it| it.ports.is_empty() && it.probes().next().is_none());
@@ -58,7 +58,9 @@ impl Cluster<'_> {
             let is_probed = workload.takes_work()
                 && !matches!(port.port.known(), Some(80 | 443))
                 && self.containers(workload).any(|container| probes(container, &target));
-            is_probed || self.containers(workload).any(|container| counts_on(container, &target))
+            is_probed
+                || workload.takes_work() && self.is_only_monitored(service, port)
+                || self.containers(workload).any(|container| counts_on(container, &target))
         };
         self.is_inside(service) && self.client_ports(service).all(only_tells)
     }
@@ -186,7 +188,7 @@ impl Cluster<'_> {
 
     /// Whether a container may be reached by clients whose Service is not among the manifests: it listens on a port, and
     /// no Service selects its pods but those for insiders at other ports. The members of a StatefulSet often only talk to one
-    /// another.
+    /// another, and the port of a worker is for its probes.
     pub fn may_be_exposed(&self, container: ContainerRef<'_>) -> bool {
         let workload = container.workload;
         let is_aside = |service: Of<'_, Service>, own: &ContainerPort| {
@@ -196,6 +198,8 @@ impl Cluster<'_> {
         workload.is_long_running()
             && !workload.is_stateful()
             && workload.kind != WorkloadKind::Pod
+            && !workload.takes_work()
+            && self.queue_of(workload).is_none()
             && container.ports.iter().any(|port| {
                 is_for_work(port)
                     && self.services_of(workload).all(|it| is_aside(it, port))

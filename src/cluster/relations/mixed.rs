@@ -43,7 +43,7 @@ impl Cluster<'_> {
             return None;
         }
         // The test of a chart is there for a moment, and only when somebody asks for it.
-        let is_there = |it: &WorkloadRef<'_>| it.is_job() && !runs_at_the_end(*it) || it.is_long_running();
+        let is_there = |it: &WorkloadRef<'_>| it.is_job() && !runs_without_release(*it) || it.is_long_running();
         let mut workloads: Vec<WorkloadRef<'c>> = self.workloads_of_service(service).filter(is_there).collect();
         // Of those that answer, the one that it is called after is meant.
         workloads.sort_by_key(|workload| !is_called_after(service, *workload));
@@ -262,8 +262,8 @@ fn is_told(container: ContainerRef<'_>, port: &PortRef) -> bool {
     container.told_port().is_some_and(|it| *port == PortRef::Number(it)) && !container.workload.takes_work()
 }
 
-/// Whether Helm runs a Job only when its release is removed, and the Service with it.
-fn runs_at_the_end(job: WorkloadRef<'_>) -> bool {
+/// Whether Helm runs a Job only before its release has a Service, or when that is removed.
+fn runs_without_release(job: WorkloadRef<'_>) -> bool {
     let hooks = job.object.metadata.annotations.value("helm.sh/hook");
-    hooks.is_some_and(|hooks| hooks.split(',').all(|hook| hook.trim().ends_with("-delete")))
+    hooks.is_some_and(|hooks| hooks.split(',').map(str::trim).all(|it| it == "pre-install" || it.ends_with("-delete")))
 }

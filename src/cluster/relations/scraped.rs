@@ -94,17 +94,21 @@ impl Cluster<'_> {
     /// listen, and nobody calls it.
     fn is_for_monitor(&self, service: Of<'_, Service>) -> bool {
         let [port] = service.ports.as_slice() else { return false };
-        let is_read = |name: &String| self.monitors_of(service).any(|monitor| monitor.ports.contains(name));
         let says_nothing = |workload: WorkloadRef<'_>| {
             let mut containers = self.containers(workload).map(|container| container.container);
             containers.all(|container| container.ports.is_empty() && container.probes().next().is_none())
         };
         let mut behind = self.workloads_of_service(service).peekable();
-        port.name.known().is_some_and(is_read)
-            && self.is_inside(service)
+        self.is_inside(service)
             && behind.peek().is_some()
             && behind.all(says_nothing)
-            && !self.is_called(service)
+            && self.is_only_monitored(service, port)
+    }
+
+    /// Whether a ServiceMonitor reads a port, and no container is told the name of its Service.
+    pub(super) fn is_only_monitored(&self, service: Of<'_, Service>, port: &ServicePort) -> bool {
+        let is_read = |name: &String| self.monitors_of(service).any(|monitor| monitor.ports.contains(name));
+        port.name.known().is_some_and(is_read) && !self.is_called(service)
     }
 
     /// Whether a Service is called after workers that answer no requests, has no other pods, and no client in sight.

@@ -13,6 +13,17 @@ const OF_DATA: &[&str] = &["data", "db", "storage", "uploads"];
 /// The same for what is yet to be sent, of which no other pod has a copy.
 const OF_QUEUES: &[&str] = &["outbox", "overflow", "queue", "spool"];
 
+/// The same where the only pod has them; several mostly share such files elsewhere.
+const OF_OWN_FILES: &[&str] =
+    &["attachments", "auth", "content", "documents", "files", "media", "recordings", "repos", "state", "wal"];
+
+/// Applications that write what their users upload to a folder of their own.
+/// Source: the `README.md` of each in docker-library/docs.
+const WITH_UPLOADS: &[&str] = &["drupal", "joomla", "matomo", "mediawiki", "nextcloud", "odoo", "redmine", "wordpress"];
+
+/// Commands of Laravel, Prisma and Rails that empty a database.
+const WIPES: &[&str] = &["db:drop", "db:reset", "db:wipe", "migrate reset", "migrate:fresh", "migrate:refresh"];
+
 /// How the paths of volumes end that hold what a program has done, and that it does not start from.
 const OF_RECORDS: &[&str] = &["/backup", "/backups", "/dumps"];
 
@@ -27,7 +38,20 @@ impl Cluster<'_> {
 
     /// Whether each update of a workload is such a one.
     pub(crate) fn has_costly_update(&self, workload: WorkloadRef<'_>) -> bool {
-        self.may_lose_data(workload) || self.store_of(workload).is_some_and(|store| self.suffers_from_update(store))
+        self.may_lose_data(workload)
+            || self.store_of(workload).is_some_and(|store| self.suffers_from_update(store))
+            || workload.is_long_running() && self.wipes_at_start(workload)
+    }
+
+    /// Whether a new pod of a workload empties its database, by a command or by Hibernate.
+    fn wipes_at_start(&self, workload: WorkloadRef<'_>) -> bool {
+        let all = self
+            .template_of(workload)
+            .into_iter()
+            .flat_map(|it| it.spec.containers.iter().chain(&it.spec.init_containers));
+        let mut variables = self.containers(workload).flat_map(|it| self.written_variables(it));
+        all.flat_map(|it| it.words().flatten()).any(|word| WIPES.iter().any(|wipe| word.contains(wipe)))
+            || variables.any(|it| it.name.ends_with("DDL_AUTO") && matches!(it.text, Some("create" | "create-drop")))
     }
 
     /// Whether data may end with a pod of a workload.
@@ -58,6 +82,9 @@ impl Cluster<'_> {
 
     /// Whether the pods of a workload may have data that nobody else has, and no place for them that outlives them.
     fn may_lose_files(&self, workload: WorkloadRef<'_>) -> bool {
+        let has_uploads = || {
+            self.containers(workload).filter_map(|it| it.container.image_name()).any(|it| WITH_UPLOADS.contains(&it))
+        };
         let has_state = || self.sign_of_state(workload).is_some();
         // Overlays that cannot be built may leave the number as it is written.
         let pods = self.replicas_of(workload).lowest.or(workload.replicas.or(1));
@@ -69,10 +96,15 @@ impl Cluster<'_> {
             let may_be_for_data = speaks_of(mount, OF_DATA)
                 || mount.path.is_empty()
                 || mount.path.starts_with("/var/lib/") && has_state();
-            may_be_for_data && has_no_copy() || speaks_of(mount, OF_QUEUES)
+            may_be_for_data && has_no_copy()
+                || is_alone && speaks_of(mount, OF_OWN_FILES)
+                || speaks_of(mount, OF_QUEUES)
         };
         self.template_of(workload).is_some_and(|pod| temporary_mounts(pod).any(is_lost))
-            || is_alone && self.autoscalers_of(workload).next().is_none() && has_no_place() && has_state()
+            || is_alone
+                && self.autoscalers_of(workload).next().is_none()
+                && has_no_place()
+                && (has_state() || has_uploads())
             || self.containers(workload).filter_map(|it| it.container.named_image()).any(queues_mail) && has_no_place()
     }
 }
@@ -82,7 +114,7 @@ pub(crate) fn names_data(path: &str) -> bool {
     path.split(|it: char| !it.is_alphanumeric()).any(|word| OF_DATA.contains(&word) || OF_QUEUES.contains(&word))
 }
 
-/// Whether the pods of a workload have volumes that outlive them, and all of these are for logs and backups.
+/// Whether the pods of a workload have volumes that outlive them, and all of these are only read, or for logs and backups.
 fn only_keeps_records(workload: WorkloadRef<'_>) -> bool {
     let Some(PodTemplate { spec, .. }) = &workload.template else { return false };
     let is_lasting = |mount: &&Mount| {
@@ -91,7 +123,7 @@ fn only_keeps_records(workload: WorkloadRef<'_>) -> bool {
     };
     let is_for_records = |path: &str| path.starts_with("/var/log") || OF_RECORDS.iter().any(|end| path.ends_with(end));
     let mut lasting = spec.containers.iter().flat_map(|it| &it.mounts).filter(is_lasting).peekable();
-    lasting.peek().is_some() && lasting.all(|mount| is_for_records(mount.path.trim_end_matches('/')))
+    lasting.peek().is_some() && lasting.all(|mount| mount.read_only || is_for_records(mount.path.trim_end_matches('/')))
 }
 
 fn queues_mail(image: &str) -> bool {
@@ -111,5 +143,5 @@ fn temporary_mounts(PodTemplate { spec, .. }: &PodTemplate) -> impl Iterator<Ite
 
 fn speaks_of(mount: &Mount, words: &[&str]) -> bool {
     let called = [mount.volume.as_deref().unwrap_or(""), &mount.path];
-    called.iter().flat_map(|it| it.split(['-', '_', '/'])).any(|word| words.contains(&word))
+    called.iter().flat_map(|it| it.split(['-', '_', '/', '.'])).any(|word| words.contains(&word))
 }

@@ -15,6 +15,11 @@ pub(crate) const BY_SLEEP: &str = "write `lifecycle: {preStop: {sleep:";
 const GENEROUS: i64 = 300;
 
 impl Cluster<'_> {
+    /// Whether a policy of the project gives pods a hook. For which ones is not read, and one with two handlers is refused.
+    pub fn has_hook_maker(&self) -> bool {
+        self.owner.hook_maker.is_some()
+    }
+
     /// What to write to delay the stop signal of a container, in one step. A hook has one handler, so one that is there
     /// already has to wait itself.
     pub fn delay_advice(&self, container: ContainerRef<'_>) -> String {
@@ -224,6 +229,9 @@ impl Cluster<'_> {
         let mut advice = format!("add `lifecycle: {hook}` to {containers}{grace}");
         if let Some((program, left)) = self.cut_short_on_spot(container, delay) {
             advice = format!("if {program} can stop in the {left} s that a spot node leaves it then, {advice}");
+        }
+        if let Some(file) = &self.owner.hook_maker {
+            advice = format!("unless the policy in `{file}` gives it a hook, {advice}");
         }
         if self.overlaps_on_files(container.workload) && !self.is_never_two(container.workload) {
             advice.push_str(", if the next pod can use its volume meanwhile");

@@ -10,6 +10,9 @@ const SHELLS: &[&str] = &["ash", "bash", "dash", "sh", "zsh"];
 /// What only a shell can run. Behind `exec` it is looked for as a file, and the container ends.
 const BUILTINS: &[&str] = &["builtin", "command", "eval", "read", "time"];
 
+/// From this grace period on, somebody has chosen it for long work.
+const LONG: i64 = 120;
+
 impl Cluster<'_> {
     /// Whether others of its pod may need a program for as long as they stop. Its shell keeps it there until then.
     pub fn is_kept_for_siblings(&self, process: &Process<'_>) -> bool {
@@ -46,8 +49,11 @@ impl Cluster<'_> {
             .any(|it| it.target_port().is_none());
         // So far its shell has kept it there for the others, however short its own hook is.
         let is_sidecar = self.may_be_sidecar(container);
+        // So far its work has had all of that time, and many programs take less once they are told.
+        let works_long = self.grace_of(container.workload).is_some_and(|grace| grace.seconds >= LONG)
+            && self.stop_time(container).is_none();
         (!self.is_kept_for_siblings(process) && !looks_for_launcher(process) && (!lacks_delay || gets_delay()))
-            .then(|| repair.risky_if(lacks_delay || has_open_port || is_sidecar))
+            .then(|| repair.risky_if(lacks_delay || has_open_port || is_sidecar || works_long))
     }
 }
 

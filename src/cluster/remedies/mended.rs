@@ -70,6 +70,7 @@ impl Cluster<'_> {
             return (step, repair);
         }
         let step = self.with_siblings(step, container, delay);
+        let repair = repair.map(|repair| repair.risky_if(self.minds_a_slow_stop(container.workload)));
         let with_company = |repair: Option<Repair>| self.with_company(repair?, container, delay);
         let Some(enough) = self.short_grace(container, delay) else { return (step, with_company(repair)) };
         let (raise, workload) = (format!("set `{GRACE}: {enough}`"), container.workload);

@@ -364,11 +364,13 @@ impl Cluster<'_> {
             || self.listens_on_node(workload)
     }
 
-    /// Whether one pod takes so much memory that a node may have no room for another, or is the only one on nodes that are called
-    /// after it, and so are as large as it needs.
+    /// Whether one pod takes so much memory or so many cores that a node may have no room for another, or is the only one on
+    /// nodes that are called after it, and so are as large as it needs.
     pub(in crate::cluster) fn may_fill_its_node(&self, workload: WorkloadRef<'_>) -> bool {
         /// 16 GiB, in thousandths of a byte.
         const MUCH: i64 = (16 << 30) * 1000;
+        /// 16 cores.
+        const MANY: i64 = 16_000;
         let has_own_nodes = || {
             let mut pools = self.template_of(workload).into_iter().flat_map(|it| it.spec.node_values());
             let is_called_so = |pool: &String| format!("{}-", workload.object.name()).starts_with(&format!("{pool}-"));
@@ -376,6 +378,7 @@ impl Cluster<'_> {
         };
         let mut requests = self.containers(workload).flat_map(|container| &container.container.requests);
         requests.any(|request| match &*request.resource {
+            "cpu" => request.thousandths >= MANY,
             "memory" => request.thousandths >= MUCH || has_own_nodes(),
             // A node sets aside as many as its pods need.
             other => other.starts_with("hugepages-") && request.thousandths > 0,
@@ -402,7 +405,7 @@ impl Cluster<'_> {
                 ("set `maxUnavailable: 1`, if pods that do not lead get Ready, too".to_owned(), None)
             }
             // So far no new pod runs beside an old one.
-            _ if !alone && numbers.surge == 0 && (self.migrates(workload) || self.takes_one_version(workload)) => (
+            _ if !alone && self.may_mind_old_version(workload) => (
                 "set `maxUnavailable: 1`, if the old version works beside the new one, and on its data".to_owned(),
                 None,
             ),

@@ -2,8 +2,8 @@
 
 use foldhash::{HashMap, HashSet};
 
-use super::Instance;
-use crate::cluster::{Cluster, Purpose, is_for_users};
+use super::{Instance, installs};
+use crate::cluster::{Cluster, Purpose, Repositories, is_for_users};
 use crate::compose::Rendering;
 use crate::compose::helm::is_recipe;
 use crate::finding::Severity;
@@ -13,7 +13,12 @@ use crate::lint::worlds::world::World;
 use crate::source::SourceId;
 
 /// Makes infos of what is only found with these. Errors stay where somebody may still install it so.
-pub(super) fn settle<'f>(found: &mut [Instance], worlds: &[&World], file: impl Fn(SourceId) -> Option<&'f File>) {
+pub(super) fn settle<'f>(
+    found: &mut [Instance],
+    worlds: &[&World],
+    file: impl Fn(SourceId) -> Option<&'f File>,
+    repositories: Option<&Repositories>,
+) {
     let mut by_recipe: HashMap<SourceId, Vec<&Rendering>> = HashMap::default();
     let counts = |it: &&&World| it.rendering.is_chart || Purpose::of(&it.file.source) == Purpose::Use;
     for World { rendering, .. } in worlds.iter().filter(counts) {
@@ -35,7 +40,16 @@ pub(super) fn settle<'f>(found: &mut [Instance], worlds: &[&World], file: impl F
         uncounted.extend(&partial);
         let Some(plain) = all.iter().find(|it| it.is_chart && values_of(&it.name).is_none()) else { continue };
         let is_own = plain.awaits_values && file(*recipe).is_some_and(|recipe| !recipe.is_published);
-        uncounted.extend((is_own && !partial.is_empty()).then_some(&*plain.name));
+        let is_raised = || {
+            let matters = |it: &Instance| {
+                it.goes_with_more_pods
+                    && it.severity() > Severity::Info
+                    && it.built.roots.iter().any(|root| root.name == plain.name)
+            };
+            let both = repositories.zip(file(*recipe)).filter(|_| found.iter().any(matters));
+            both.is_some_and(|(repositories, recipe)| installs::all_ask_for_several(repositories, &recipe.source))
+        };
+        uncounted.extend((is_own && (!partial.is_empty() || is_raised())).then_some(&*plain.name));
         let is_applied = |it: &&Rendering| {
             !it.is_chart
                 || !it.is_amended

@@ -109,7 +109,7 @@ impl Carrier<'_> {
             has_it && key == "replicas" && self.project.worlds.is_some_and(|it| it.built().any(is_without_patch));
         let text = self.project.file(place.source).and_then(File::whole_text).unwrap_or("");
         let here = match (self.key_before(place), only_one_below(text, place.start)) {
-            (Some("count"), _) => "; remove the whole item, which without `count` means 0".to_owned(),
+            (Some("count"), _) => "; for that, remove the whole item, which without `count` means 0".to_owned(),
             (Some("path" | "value"), _) | (_, Some("value:")) => {
                 "; remove the whole operation, and the patch if it has no other".to_owned()
             }
@@ -123,7 +123,9 @@ impl Carrier<'_> {
             ),
         };
         if is_needed {
-            return format!("{here}; add a patch with `{key}: null`: other overlays may need the number in `{path}`");
+            return format!(
+                "{here}, and add a patch with `{key}: null`, as other overlays may need the number in `{path}`"
+            );
         }
         let patches = self.patches_with(key, base, object).filter(|file| file.id != place.source);
         let files = has_it.then_some(base).into_iter().chain(patches);

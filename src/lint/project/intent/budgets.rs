@@ -110,6 +110,7 @@ fn protects_the_only_one<P: Copy>(words: &[(P, &str)]) -> Option<P> {
     let is_open = ["todo", "fixme", "at least", "more than"].iter().any(|mark| text.contains(mark));
     let has = |some: &[&str]| has_any(&text, some);
     let is_said = has(&["drain protection", "prevent voluntary"]) && has(ONE)
+        || has(&[" 0 allowed disruption", "zero allowed disruption"]) && !has(&["would", "avoid", "instead"])
         || has(&["will block"]) && has(&["drain"]) && has(&["trade-off", "tradeoff", "we accept"]);
     words.first().filter(|_| is_said && !is_open).map(|(place, _)| *place)
 }
