@@ -1,6 +1,5 @@
 # How programs are told to keep serving for a while after the stop signal.
 # flag: the beginning of a flag without its dashes; word: a part of any word, in small letters, whatever it is written in;
-# name: a part of the name of a flag, a variable or a key in a file, as small letters alone;
 # variable: a part of an environment variable's name; image: a repository whose program does so by default, `*` as in
 # `shellless.yaml`. time: how the flag's or variable's value is read, if it is the time for which the program stays:
 # `duration` (`30s`), or `seconds`, where a number may stand alone. but: the name of an image in which the flag means
@@ -16,23 +15,20 @@
 - {flag: dapr-block-shutdown-duration, time: duration, source: "https://docs.dapr.io/reference/arguments-annotations-overview/"}
 - {flag: term_timeout, at-most: true, time: duration, source: "https://github.com/GoogleCloudPlatform/cloud-sql-proxy/blob/main/migration-guide.md"}
 - {word: requestacceptgracetimeout, time: seconds, source: "https://doc.traefik.io/traefik/routing/entrypoints/#lifecycle; https://github.com/traefik/traefik/issues/5424 (flags in any case)"}
+- {flag: graceful-shutdown-delay, time: duration, source: "a custom of applications"}
+- {flag: drain-delay, time: duration, source: "a custom of applications"}
+- {word: shutdowndelay, time: duration, source: "a custom of applications, as in `-http.shutdownDelay`"}
 - {variable: MIN_SIGTERM_DELAY, time: duration, source: "https://github.com/GoogleCloudPlatform/cloud-sql-proxy#config-environment-variables (CSQL_PROXY_MIN_SIGTERM_DELAY)"}
 - {variable: MAX_SIGTERM_DELAY, at-most: true, time: duration, source: "https://github.com/GoogleCloudPlatform/cloud-sql-proxy#config-environment-variables (CSQL_PROXY_MAX_SIGTERM_DELAY)"}
 - {variable: REQUESTACCEPTGRACETIMEOUT, time: seconds, source: "https://doc.traefik.io/traefik/reference/static-configuration/env/"}
 - {variable: SHUTDOWN_BLACKOUT_SECONDS, time: seconds, source: "https://docs.gitlab.com/charts/charts/gitlab/webservice/ (shutdown.blackoutSeconds)"}
+- {variable: SHUTDOWN_DELAY, time: duration, source: "a custom of applications"}
+- {variable: SHUTDOWN_WAIT, time: duration, source: "a custom of applications"}
+- {variable: DRAIN_DELAY, time: duration, source: "a custom of applications"}
+- {variable: TERMINATION_DELAY, time: duration, source: "a custom of applications"}
+- {variable: PRESTOP_DELAY, time: duration, source: "a custom of applications"}
+- {variable: PRE_STOP_DELAY, time: duration, source: "a custom of applications"}
 - {flag: lameduck-period, time: duration, source: "https://vitess.io/docs/reference/programs/vtgate/"}
-- {name: shutdowndelay, time: duration, source: "a custom of applications"}
-- {name: shutdownsleep, time: duration, source: "a custom of applications"}
-- {name: shutdownwait, time: duration, source: "a custom of applications"}
-- {name: delayshutdown, time: duration, source: "a custom of applications"}
-- {name: draindelay, time: duration, source: "a custom of applications"}
-- {name: sigtermdelay, time: duration, source: "a custom of applications"}
-- {name: terminationdelay, time: duration, source: "a custom of applications"}
-- {name: prestopdelay, time: duration, source: "a custom of applications"}
-- {name: prestopsleep, time: duration, source: "a custom of applications"}
-- {name: delaybeforeshutdown, time: duration, source: "a custom of applications"}
-- {name: sleepbeforeshutdown, time: duration, source: "a custom of applications"}
-- {name: waitbeforeshutdown, time: duration, source: "a custom of applications"}
 # Typha hands its clients over one at a time, for nearly all of the grace period.
 - {variable: TYPHA_SHUTDOWNTIMEOUTSECS, source: "https://github.com/projectcalico/calico/blob/master/typha/pkg/syncserver/sync_server.go"}
 # Webhooks made with knative.dev/pkg, as those of Knative and Tekton, go on for 45 s while their readiness fails.

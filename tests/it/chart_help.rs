@@ -545,7 +545,8 @@ fn the_default_of_one_pod_is_for_nobody_where_each_script_asks_for_more() {
     for (script, severity) in [
         ("helm upgrade web ./charts/web --set replicas=3\n", "info"),
         ("helm upgrade web charts/web -f live.yaml\n", "info"),
-        ("helm upgrade web charts/web --set replicas=1\n", "error"),
+        ("helm upgrade web charts/web -f live.yaml --set replicas=1\n", "error"),
+        ("helm upgrade web charts/web --set worker.replicas=3\n", "error"),
         ("helm upgrade web charts/other --set replicas=3\n", "error"),
         ("helm upgrade web charts/web --set replicas=3\nhelm install trial charts/web\n", "error"),
     ] {

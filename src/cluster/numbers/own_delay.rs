@@ -10,7 +10,7 @@ use crate::cluster::platform::habits::ends_gently_by;
 use crate::cluster::platform::image::is_gateway_proxy;
 use crate::cluster::platform::mesh::go_duration;
 use crate::cluster::platform::mounted::Variable;
-use crate::cluster::{Cluster, ContainerRef};
+use crate::cluster::{Cluster, ContainerRef, is_script};
 use crate::hook::AfterStop;
 use crate::model::Action;
 use crate::source::Span;
@@ -45,6 +45,25 @@ impl Cluster<'_> {
             || is_trapped()
             || is_configured()
             || self.is_told_by_config_map(container, least)
+            || self.has_delay_by_name(container, least)
+    }
+
+    /// Whether a flag, a variable or a key in a file is called after such a delay, and has a time that is long enough. What a
+    /// name suggests is a reason for silence, and no time to count with. Beside a hook it may be for that.
+    fn has_delay_by_name(&self, container: ContainerRef<'_>, least: Duration) -> bool {
+        let is_delay = |(name, time): (&str, &str)| is_called_a_delay(name) && lasts(time, "s", least);
+        let words = || container.words().flatten().flat_map(words_of);
+        let flags = words().zip(words().skip(1).chain([""])).filter(|(word, _)| word.starts_with('-'));
+        let variables = self.written_variables(container).into_iter().filter_map(|it| Some((it.name, it.text?)));
+        let files = self.mounted_files(container).into_iter().filter(|file| !is_script(&file.path));
+        let lines =
+            files.flat_map(|file| file.text.value.lines()).filter_map(|line| line.split(['#', ';', '%']).next());
+        !self.has_hook(container)
+            && flags
+                .map(|(flag, next)| flag.split_once('=').unwrap_or((flag, next)))
+                .chain(variables)
+                .chain(lines.filter_map(|line| line.split_once([':', '='])))
+                .any(is_delay)
     }
 
     /// Whether a variable from a ConfigMap tells a container's program to stay on.
@@ -87,8 +106,6 @@ struct OwnDelay {
     #[serde(default)]
     word: Option<String>,
     #[serde(default)]
-    name: Option<String>,
-    #[serde(default)]
     variable: Option<String>,
     #[serde(default)]
     image: Option<String>,
@@ -129,14 +146,6 @@ impl OwnDelay {
     }
 }
 
-/// The row for a name in whatever style: `--server.shutdown-delay`, `Shutdown__DelaySeconds`.
-fn delay_by_name(name: &str) -> Option<&'static OwnDelay> {
-    let letters = name.to_ascii_lowercase().replace(|it: char| !it.is_ascii_lowercase(), "");
-    let may_be_one =
-        ["delay", "sleep", "wait"].iter().any(|word| letters.contains(word)) && !letters.contains("timeout");
-    OWN_DELAYS.iter().filter(|_| may_be_one).find(|row| row.name.as_deref().is_some_and(|it| letters.contains(it)))
-}
-
 /// The times that a container's flags and variables name for staying on after the stop signal, with their places.
 pub(super) fn own_delays(container: ContainerRef<'_>) -> impl Iterator<Item = (Duration, Span)> {
     told_delays(container).filter_map(|(row, time, place)| Some((row.time?.read(time?)?, place)))
@@ -160,9 +169,7 @@ fn told_delays(container: ContainerRef<'_>) -> impl Iterator<Item = (&OwnDelay, 
     let flags = words().zip(next).filter_map(move |((word, place), next)| {
         let flag = word.trim_start_matches('-');
         let is_other = |name: &str| container.image_name() == Some(name);
-        let row = OWN_DELAYS.iter().find(|row| row.is_told_by(flag) && !row.but.as_deref().is_some_and(is_other));
-        let name = word.split_once('=').map(|(name, _)| name).or(word.starts_with('-').then_some(word));
-        let row = row.or_else(|| delay_by_name(name?))?;
+        let row = OWN_DELAYS.iter().find(|row| row.is_told_by(flag) && !row.but.as_deref().is_some_and(is_other))?;
         let time = word.split_once('=').map(|(_, value)| value).or(next);
         Some((row, time.map(|time| time.trim_matches(['"', '\'', ';'])), place))
     });
@@ -176,26 +183,41 @@ fn words_of(script: &str) -> impl Iterator<Item = &str> {
     words.filter(|word| *word != "\\")
 }
 
-/// The delay that a variable of this name asks for.
-fn delay_of_variable(name: &str) -> Option<&'static OwnDelay> {
-    OWN_DELAYS
-        .iter()
-        .find(|row| row.variable.as_deref().is_some_and(|known| name.contains(known)))
-        .or_else(|| delay_by_name(name))
+/// `--server.shutdown-delay`, `Shutdown__DelaySeconds`, Dropwizard's `shutdownWaitPeriod`; not `--idle-shutdown-delay`.
+fn is_called_a_delay(name: &str) -> bool {
+    const DELAYS: &[&str] = &[
+        "beforeshutdown",
+        "delayshutdown",
+        "shutdowndelay",
+        "shutdownsleep",
+        "shutdownwaitperiod",
+        "sigtermdelay",
+        "terminationdelay",
+    ];
+    /// Quarkus has a switch for its own, which is read with it.
+    const OF_OTHERS: &[&str] = &["idle", "instance", "job", "max", "node", "quarkus", "time", "worker"];
+    let letters = name.to_ascii_lowercase().replace(|it: char| !it.is_ascii_lowercase(), "");
+    let has = |words: &[&str]| words.iter().any(|word| letters.contains(word));
+    has(DELAYS) && has(&["delay", "sleep", "wait"]) && !has(OF_OTHERS)
 }
 
-/// Whether a file of settings lets Traefik, Caddy, CoreDNS, Quarkus, HAProxy or an application go on accepting requests after
-/// the stop signal.
+/// The delay that a variable of this name asks for.
+fn delay_of_variable(name: &str) -> Option<&'static OwnDelay> {
+    // `SHUTDOWN_WAIT_TIMEOUT` is a limit, and `IDLE_SHUTDOWN_DELAY` has nothing to do with the signal.
+    let is_other = |rest: &str| rest.split('_').any(|word| ["IDLE", "JOBS", "NODE", "TIMEOUT"].contains(&word));
+    let is_it =
+        |known: &str| name.split_once(known).is_some_and(|(before, after)| !is_other(before) && !is_other(after));
+    OWN_DELAYS.iter().find(|row| row.variable.as_deref().is_some_and(is_it))
+}
+
+/// Whether a file of settings lets Traefik, Caddy, CoreDNS, Quarkus or HAProxy go on accepting requests after the stop signal.
 fn sets_delay(path: &str, text: &str, least: Duration) -> bool {
     let (keys, unit): (&[&str], _) = if path.ends_with("haproxy.cfg") {
         (&["grace "], "ms")
     } else {
-        (&["requestAcceptGraceTimeout", "shutdown_delay", "lameduck "], "s")
+        (&["requestAcceptGraceTimeout", "shutdown_delay", "lameduck ", "quarkus.shutdown.delay"], "s")
     };
-    let mut times = text.lines().map(str::trim_start).filter(|line| !line.starts_with('#')).filter_map(|line| {
-        let by_name = || line.split_once([':', '=']).filter(|(key, _)| delay_by_name(key).is_some()).map(|it| it.1);
-        keys.iter().find_map(|key| line.strip_prefix(key)).or_else(by_name)
-    });
+    let mut times = text.lines().filter_map(|line| keys.iter().find_map(|key| line.trim_start().strip_prefix(key)));
     times.any(|time| lasts(time.split('#').next().unwrap_or(time), unit, least))
         && !text.contains("shutdown.delay-enabled=false")
 }

@@ -17,9 +17,9 @@ const DEFAULT_FAILURES: i64 = 3;
 /// How paths end at which a server says no more than that it is there.
 const TRIVIAL: &[&str] =
     &["", "ping", "pong", "live", "livez", "liveness", "alive", "up", "heartbeat", "index.html", "favicon.ico"];
-/// The pages of servers that answer the first one while they load.
-/// Source: <https://prometheus.io/docs/prometheus/latest/management_api/>, <https://qdrant.tech/documentation/guides/monitoring/>
-const EARLY_AND_LATE: [(&str, &str); 2] = [("/-/healthy", "/-/ready"), ("/livez", "/readyz")];
+/// The pages of Prometheus, Thanos and their kin, which answer the first one while they load.
+/// Source: <https://prometheus.io/docs/prometheus/latest/management_api/>
+const EARLY_AND_LATE: (&str, &str) = ("/-/healthy", "/-/ready");
 /// Headers that say who asks, often `x-liveness-probe`, and not what.
 const ASKERS: [&str; 2] = ["Cookie", "User-Agent"];
 
@@ -129,7 +129,7 @@ impl Probe {
             _ => None,
         };
         path(self).zip(path(other)).is_some_and(|(own, other)| {
-            other.split_once('?').is_some_and(|(page, _)| page == own) || EARLY_AND_LATE.contains(&(&own, &other))
+            other.split_once('?').is_some_and(|(page, _)| page == own) || (&*own, &*other) == EARLY_AND_LATE
         })
     }
 

@@ -86,7 +86,7 @@ impl Cluster<'_> {
                 || is_called_a_worker(container.name())
                     && container.ports.iter().all(is_probed)
                     && !self.is_upstream(container)
-                    && !self.is_called_within(container)
+                    && !self.may_be_called_within(container)
         };
         let is_console = || container.image_name().is_some_and(|name| holds(&CONSOLES, name));
         let is_aside = is_sidecar(container.container) || only_watches || is_worker() || is_console();
@@ -101,12 +101,16 @@ impl Cluster<'_> {
             && !only_fetches(container)
     }
 
-    /// Whether another container of its pod is told the number of one of its ports.
-    fn is_called_within(&self, container: ContainerRef<'_>) -> bool {
-        let others = self.containers(container.workload).filter(|other| other.index != container.index);
-        let mut words =
-            others.flat_map(|it| self.texts_of(it)).flat_map(|it| it.1.split(|c: char| !c.is_ascii_digit()));
-        words.any(|word| container.ports.iter().any(|port| port.port.known().is_some_and(|it| word.parse() == Ok(*it))))
+    /// Whether another container of its pod is told the number of one of its ports, or may be, by settings that are not in
+    /// sight. One with the same image runs another part of the same program, which takes its work from a queue.
+    fn may_be_called_within(&self, container: ContainerRef<'_>) -> bool {
+        let has_port =
+            |word: &str| container.ports.iter().any(|it| it.port.known().is_some_and(|it| word.parse() == Ok(*it)));
+        let mut others = self.containers(container.workload).filter(|other| other.index != container.index);
+        others.any(|other| {
+            (other.env_from || !other.mounts.is_empty()) && other.repository() != container.repository()
+                || self.texts_of(other).iter().flat_map(|it| it.1.split(|c: char| !c.is_ascii_digit())).any(has_port)
+        })
     }
 
     /// Whether the settings of a Vault agent let it write files, and answer nobody.

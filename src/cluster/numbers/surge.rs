@@ -179,9 +179,11 @@ impl Cluster<'_> {
 
     /// Whether its owner counts on room for a pod more than a workload has at its fewest: an autoscaler may more than double them.
     pub fn has_room_to_grow(&self, workload: WorkloadRef<'_>) -> bool {
-        self.autoscalers_of(workload).any(|it| {
-            it.minimum().zip(it.max.known()).is_some_and(|(least, most)| *most > least.max(1).saturating_mul(2))
-        })
+        /// The maximum that `helm create` writes.
+        const UNCHOSEN: i64 = 100;
+        let doubles = |(least, most): (i64, i64)| most > least.max(1).saturating_mul(2) && most != UNCHOSEN;
+        self.autoscalers_of(workload).filter_map(|it| it.minimum().zip(it.max.known().copied())).any(doubles)
+            && !self.is_kept_on_one_node(workload)
     }
 
     /// How many pods of a workload can run at once, where they keep apart and name all zones or nodes that they may be on.

@@ -248,10 +248,20 @@ impl Cluster<'_> {
         };
         let in_file = || {
             let mut files = self.containers(workload).flat_map(|container| self.mounted_files(container));
-            files.find(|file| file.text.value.lines().any(names_embedded)).map(|file| (file.text.place(), OWN_DATABASE))
+            let file = files.find(|file| file.text.value.lines().any(names_embedded))?;
+            (!self.containers(workload).any(|it| self.has_database_server(it)))
+                .then(|| (file.text.place(), OWN_DATABASE))
         };
         let called = || Some((self.undeclared_port_of_store(workload)?, LISTENS_AS_STORE));
         self.containers(workload).find_map(state_in).or_else(mapped).or_else(in_file).or_else(called)
+    }
+
+    /// Whether a container is told the address of one: what else its files name is for other profiles.
+    fn has_database_server(&self, container: ContainerRef<'_>) -> bool {
+        const OF_SERVERS: &[&str] =
+            &["jdbc:oracle:", "mariadb://", "mysql://", "postgres://", "postgresql://", "sqlserver://"];
+        container.env.iter().any(|it| it.name.ends_with("DATASOURCE_URL") || it.name == "DATABASE_URL")
+            || self.texts_of(container).iter().any(|(_, text)| OF_SERVERS.iter().any(|it| text.contains(it)))
     }
 
     /// Where a Service calls the port of a store in pods that declare none.

@@ -185,7 +185,9 @@ impl Cluster<'_> {
         // What is said for an Ingress does not hold for the Service's own load balancer, nor for other controllers.
         let is_idle = is_for_ingress(label)
             && match routes.peek() {
-                Some(_) => !routes.any(|route| if aws { is_alb(route) } else { is_of_google(route) }),
+                Some(_) => !routes.any(|route| {
+                    if aws { is_alb(route) } else { is_of_google(route) && !self.is_for_other_gateways(route) }
+                }),
                 // In a cluster, GKE notes on the Service which groups of endpoints it has made.
                 None if !aws && self.is_live(service.id) => {
                     service.has_balancer()
@@ -199,7 +201,7 @@ impl Cluster<'_> {
     /// Where a route names a Gateway that is one of Google's load balancers.
     fn google_gateway_of(&self, route: Of<'_, Route>) -> Option<Span> {
         let is_googles = |name: &str, namespace: Option<&str>| {
-            let mut known = self.owner.google_gateways.0.iter().filter(|(other, _)| other == name);
+            let mut known = self.owner.google_gateways.own.iter().filter(|(other, _)| other == name);
             known.any(|(_, other)| other.as_deref().is_none_or(|other| namespace.is_none_or(|own| own == other)))
         };
         let mut gateways = route.body.gateways.iter();
@@ -207,6 +209,12 @@ impl Cluster<'_> {
             is_googles(&gateway.name.value, gateway.namespace.as_deref().or_else(|| route.object.namespace()))
         });
         found.map(|gateway| gateway.name.place())
+    }
+
+    /// Whether a route names Gateways, and none of them is such a one.
+    fn is_for_other_gateways(&self, route: Of<'_, Route>) -> bool {
+        let gateways = &route.body.gateways;
+        !gateways.is_empty() && gateways.iter().all(|it| self.owner.google_gateways.others.contains(&it.name.value))
     }
 
     /// The delay in which a load balancer that checks nodes in known intervals leaves one for certain.
@@ -227,19 +235,28 @@ impl Cluster<'_> {
 /// whatever the Services say.
 /// Source: <https://cloud.google.com/kubernetes-engine/docs/how-to/gatewayclass-capabilities>, network endpoint groups
 #[derive(Clone, Default)]
-pub(in crate::cluster) struct GoogleGateways(BTreeSet<(String, Option<String>)>);
+pub(in crate::cluster) struct GoogleGateways {
+    own: BTreeSet<(String, Option<String>)>,
+    /// The names of those that are certainly another controller's.
+    others: BTreeSet<String>,
+}
 
 impl GoogleGateways {
     pub(in crate::cluster) fn of<'o>(objects: impl Iterator<Item = &'o Object>) -> Self {
         // Of several with one name, each for a cluster of its own, nobody knows which one is meant.
         let mut named: BTreeMap<_, bool> = BTreeMap::new();
+        let mut others: BTreeMap<_, bool> = BTreeMap::new();
         for object in objects {
             let Body::Gateway(gateway) = &object.body else { continue };
             let is_of_google = gateway.class.known().is_some_and(|class| class.starts_with("gke-l7-"));
             let name = (object.name().to_owned(), object.namespace().map(str::to_owned));
             *named.entry(name).or_insert(true) &= is_of_google;
+            *others.entry(object.name().to_owned()).or_insert(true) &= !is_of_google && gateway.class.known().is_some();
         }
-        Self(named.into_iter().filter_map(|(name, are_all)| are_all.then_some(name)).collect())
+        Self {
+            own: named.into_iter().filter_map(|(name, are_all)| are_all.then_some(name)).collect(),
+            others: others.into_iter().filter_map(|(name, are_all)| are_all.then_some(name)).collect(),
+        }
     }
 }
 
@@ -271,7 +288,6 @@ fn is_alb(route: Of<'_, Route>) -> bool {
 /// Source: <https://cloud.google.com/kubernetes-engine/docs/concepts/ingress#gke-ingress-controller-behavior>
 fn is_of_google(route: Of<'_, Route>) -> bool {
     route.object.kind.value != "VirtualService"
-        && route.body.gateways.is_empty()
         && !route.is_of_proxy
         && class_of(route).is_none_or(|class| class.starts_with("gce"))
 }

@@ -21,6 +21,9 @@ const LOOK_UP: i64 = 30;
 /// <https://kubernetes.io/docs/reference/networking/ports-and-protocols/>.
 const ONLY_WATCHED: &[&str] = &["cluster-autoscaler", "external-dns", "kube-controller-manager", "kube-scheduler"];
 
+/// Words in the names of workloads that take their work from a queue or a clock.
+const OF_WORKERS: &[&str] = &["celery", "consumer", "cron", "outbox", "sidekiq", "worker", "workers"];
+
 impl Cluster<'_> {
     /// How clients reach a workload: the nearest Service that sends traffic to it.
     ///
@@ -59,7 +62,7 @@ impl Cluster<'_> {
                 && !matches!(port.port.known(), Some(80 | 443))
                 && self.containers(workload).any(|container| probes(container, &target));
             is_probed
-                || workload.takes_work() && self.is_only_monitored(service, port)
+                || workload.is_only_a_worker() && self.is_only_monitored(service, port)
                 || self.containers(workload).any(|container| counts_on(container, &target))
         };
         self.is_inside(service) && self.client_ports(service).all(only_tells)
@@ -198,8 +201,8 @@ impl Cluster<'_> {
         workload.is_long_running()
             && !workload.is_stateful()
             && workload.kind != WorkloadKind::Pod
-            && !workload.takes_work()
-            && self.queue_of(workload).is_none()
+            && !workload.is_only_a_worker()
+            && (workload.object.name().ends_with("api") || self.queue_of(workload).is_none())
             && container.ports.iter().any(|port| {
                 is_for_work(port)
                     && self.services_of(workload).all(|it| is_aside(it, port))
@@ -352,8 +355,12 @@ impl Cluster<'_> {
 impl WorkloadRef<'_> {
     /// Whether it takes its work from a queue or a clock, by its name.
     pub fn takes_work(&self) -> bool {
-        const WORDS: &[&str] = &["celery", "consumer", "cron", "outbox", "sidekiq", "worker", "workers"];
-        self.object.name().split(['-', '_']).any(|part| WORDS.contains(&part))
+        self.object.name().split(['-', '_']).any(|part| OF_WORKERS.contains(&part))
+    }
+
+    /// Whether its name ends by saying so: `consumer-api` answers requests.
+    fn is_only_a_worker(&self) -> bool {
+        self.object.name().rsplit(['-', '_']).next().is_some_and(|last| OF_WORKERS.contains(&last))
     }
 }
 

@@ -97,7 +97,7 @@ impl Cluster<'_> {
                 || mount.path.is_empty()
                 || mount.path.starts_with("/var/lib/") && has_state();
             may_be_for_data && has_no_copy()
-                || is_alone && speaks_of(mount, OF_OWN_FILES)
+                || is_alone && speaks_of(mount, OF_OWN_FILES) && !speaks_of(mount, &["cache", "static", "tmp"])
                 || speaks_of(mount, OF_QUEUES)
         };
         self.template_of(workload).is_some_and(|pod| temporary_mounts(pod).any(is_lost))

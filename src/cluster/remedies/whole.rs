@@ -24,7 +24,7 @@ impl Cluster<'_> {
         let exposed = self.exposure_of(workload).is_some();
         // Several pods with a port are there for somebody. Operators have one, for whoever asks how they are.
         let may_serve = || self.containers(workload).any(|container| self.may_be_exposed(container));
-        if !exposed && (!may_serve() || self.elects_leader(workload)) {
+        if !exposed && (!may_serve() || self.elects_leader(workload) || workload.takes_work()) {
             return None;
         }
         // Where only the leader gets Ready, no other update would end.

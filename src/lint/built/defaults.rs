@@ -2,7 +2,7 @@
 
 use foldhash::{HashMap, HashSet};
 
-use super::{Instance, installs};
+use super::{Instance, installs, keys};
 use crate::cluster::{Cluster, Purpose, Repositories, is_for_users};
 use crate::compose::Rendering;
 use crate::compose::helm::is_recipe;
@@ -40,16 +40,13 @@ pub(super) fn settle<'f>(
         uncounted.extend(&partial);
         let Some(plain) = all.iter().find(|it| it.is_chart && values_of(&it.name).is_none()) else { continue };
         let is_own = plain.awaits_values && file(*recipe).is_some_and(|recipe| !recipe.is_published);
-        let is_raised = || {
-            let matters = |it: &Instance| {
-                it.goes_with_more_pods
-                    && it.severity() > Severity::Info
-                    && it.built.roots.iter().any(|root| root.name == plain.name)
-            };
-            let both = repositories.zip(file(*recipe)).filter(|_| found.iter().any(matters));
-            both.is_some_and(|(repositories, recipe)| installs::all_ask_for_several(repositories, &recipe.source))
-        };
-        uncounted.extend((is_own && (!partial.is_empty() || is_raised())).then_some(&*plain.name));
+        uncounted.extend((is_own && !partial.is_empty()).then_some(&*plain.name));
+        if let Some((repositories, recipe)) = repositories.zip(file(*recipe)).filter(|_| is_own) {
+            let is_plain = |it: &&mut Instance| it.built.roots.iter().all(|root| root.name == plain.name);
+            for it in found.iter_mut().filter(|it| it.goes_with_more_pods).filter(is_plain) {
+                mind_scripts(it, recipe, repositories, &file);
+            }
+        }
         let is_applied = |it: &&Rendering| {
             !it.is_chart
                 || !it.is_amended
@@ -83,6 +80,22 @@ pub(super) fn settle<'f>(
             it.found.1.severity = Some(Severity::Info);
         }
     }
+}
+
+/// Makes an info of what comes of a chart's own number of pods, where all scripts install it with more.
+fn mind_scripts<'f>(
+    it: &mut Instance,
+    recipe: &File,
+    repositories: &Repositories,
+    file: &impl Fn(SourceId) -> Option<&'f File>,
+) -> Option<()> {
+    let finding = (it.severity() > Severity::Info).then_some(&mut it.found.1)?;
+    let mut places = std::iter::once(finding.span).chain(finding.related.iter().map(|label| label.span));
+    let key = places.find_map(|place| keys::of_field(file(place.source)?.whole_text()?, place, "replicas"))?;
+    let script = installs::raiser_of(key, &recipe.source, repositories)?;
+    finding.message.push_str(&format!("; `{script}` installs it with more pods"));
+    finding.severity = Some(Severity::Info);
+    Some(())
 }
 
 /// Whether another number of pods may be the end of a finding.

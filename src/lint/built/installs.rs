@@ -1,36 +1,42 @@
 //! What the scripts and pipelines of a project give a chart when they call Helm themselves.
 
-use std::cell::Cell;
+use std::cell::OnceCell;
 
 use crate::cluster::{Command, Repositories};
 use crate::compose::kustomize::join;
 use crate::lint::worlds::paths::folder_of;
-use crate::source::Source;
+use crate::source::{Source, SourceId, to_u32};
+use crate::yaml;
 
-/// Whether some of them install the chart of a `Chart.yaml`, and each asks for several pods: by `--set`, or by a file of
-/// values.
-pub(super) fn all_ask_for_several(repositories: &Repositories, recipe: &Source) -> bool {
-    let chart = folder_of(recipe.within_project());
-    let is_installed = Cell::new(false);
-    let takes_defaults = |command: &Command| {
+/// One of those that install the chart of a `Chart.yaml`, if each of them sets a key of its values to several pods.
+pub(super) fn raiser_of(key: &str, recipe: &Source, repositories: &Repositories) -> Option<String> {
+    let (chart, first) = (folder_of(recipe.within_project()), OnceCell::new());
+    let read = |path: String| repositories.text_of(&format!("{}/{path}", recipe.top().trim_end_matches('/')));
+    let leaves_it = |command: &Command| {
         if !installs(command, chart) {
             return false;
         }
-        is_installed.set(true);
-        let words = || command.line.split([' ', '\t', '=', '"', '\'']).filter(|word| !word.is_empty());
-        let files = words().zip(words().skip(1)).filter(|(option, _)| matches!(*option, "-f" | "--values"));
-        let mut texts = files
-            .flat_map(|(_, path)| paths(command, path))
-            .filter_map(|path| repositories.text_of(&format!("{}/{path}", recipe.top().trim_end_matches('/'))));
-        !command.line.split([' ', ',']).any(counts_several) && !texts.any(|text| text.lines().any(counts_several))
+        first.get_or_init(|| command.file.clone());
+        let words = || command.line.split([' ', '\t', '=', ',', '"', '\'']).filter(|word| !word.is_empty());
+        let behind = |names: [&str; 2]| {
+            words().zip(words().skip(1)).filter(|(word, _)| names.contains(word)).map(|it| it.1).collect::<Vec<_>>()
+        };
+        let files = behind(["-f", "--values"]).into_iter().flat_map(|path| paths(command, path)).filter_map(read);
+        // The last one holds, and `--set` wins over all files.
+        let all = files.filter_map(|text| value_in(&text, key)).chain(behind([key; 2]).into_iter().map(str::to_owned));
+        !all.last().is_some_and(|pods| pods.parse::<u32>().is_ok_and(|pods| pods > 1))
     };
-    repositories.script_where(recipe.location(), takes_defaults).is_none() && is_installed.get()
+    repositories.script_where(recipe.location(), leaves_it).map_or_else(|| first.get().cloned(), |_| None)
 }
 
+/// Whether a command installs the chart in a folder, and not only for a test.
 fn installs(command: &Command, chart: &str) -> bool {
-    let call = ["helm upgrade ", "helm install "].iter().find_map(|verb| Some(command.line.split_once(verb)?.1));
+    let Command { file, line } = command;
+    let call = ["helm upgrade ", "helm install "].iter().find_map(|verb| Some(line.split_once(verb)?.1));
     let mut words = call.into_iter().flat_map(|call| call.split([' ', '\t', '"', '\''])).filter(|it| !it.is_empty());
-    !command.line.contains("--dry-run") && words.any(|word| paths(command, word).any(|path| path == chart))
+    !["--dry-run", "--reuse-values", "echo "].iter().any(|word| line.contains(word))
+        && !file.split(['/', '-', '_', '.']).any(|word| ["e2e", "kind", "test", "tests"].contains(&word))
+        && words.any(|word| paths(command, word).any(|path| path == chart))
 }
 
 /// What a path may mean in the project: a script is called from its top, or from its own folder.
@@ -38,12 +44,8 @@ fn paths<'c>(command: &'c Command, path: &'c str) -> impl Iterator<Item = String
     ["", folder_of(&command.file)].into_iter().filter_map(move |from| join(from, path))
 }
 
-/// `replicaCount=3`, `replicas: 2`; not the maximum of an autoscaler.
-fn counts_several(setting: &str) -> bool {
-    let setting = setting.split('#').next().unwrap_or(setting).trim_start_matches("--set=");
-    setting.split_once(['=', ':']).is_some_and(|(key, value)| {
-        let key = key.trim_matches([' ', '"', '\'']).rsplit('.').next().unwrap_or(key);
-        let pods = value.trim_matches([' ', '"', '\'']).parse::<u32>();
-        ["minReplicas", "replicaCount", "replicas"].contains(&key) && pods.is_ok_and(|pods| pods > 1)
-    })
+/// What a file of values has at a key such as `api.replicas`.
+fn value_in(values: &str, key: &str) -> Option<String> {
+    let parsed = yaml::parse(SourceId(0), values, 0..to_u32(values.len()));
+    Some(parsed.trees.first()?.root().at(&key.split('.').collect::<Vec<_>>())?.text().to_owned())
 }
