@@ -58,6 +58,7 @@ impl Cluster<'_> {
         self.suffers_from_delay(workload)
             || workload.is_stateful() && self.is_never_two(workload)
             || self.overlaps_at_work(workload)
+            || self.may_await_its_room(workload)
             || workload.strategy.kind.is_unknown()
     }
 

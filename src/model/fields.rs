@@ -266,7 +266,7 @@ pub(super) static CONTAINER: Mapping = Mapping::new(
     &[(&LIFECYCLE, "`lifecycle`"), (&POD_SPEC, "`spec` of the pod"),
         (&OF_WORKLOAD, MAKER),
         (&OF_UPDATES, MAKER),
-        (&PROBE, "the probe that it is for")],
+        (&PROBE, "the probe that is meant")],
 )
 .requiring(&["image", "name"])
 .of("Container");

@@ -320,6 +320,11 @@ impl Cluster<'_> {
         one && !self.runs_several(workload) && !self.has_running_peer(workload)
     }
 
+    /// Whether a workload may have one pod, which stops first: mostly as the next one needs the room that it takes.
+    pub(in crate::cluster) fn may_await_its_room(&self, workload: WorkloadRef<'_>) -> bool {
+        self.stops_first(workload).is_some() && self.replicas_of(workload).lowest.is_none_or(|pods| pods <= 1)
+    }
+
     /// Where a strategy says that the old pod stops first.
     fn stops_first(&self, workload: WorkloadRef<'_>) -> Option<Span> {
         let strategy = &workload.body.strategy;

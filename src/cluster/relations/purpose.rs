@@ -153,7 +153,8 @@ fn telling(folders: &str) -> impl Iterator<Item = &str> {
 fn is_old(folder: &str) -> bool {
     let is_for_any = |rest: &str| OF_VARIANTS.contains(&rest) || ["yaml", "yamls", "configs", "files"].contains(&rest);
     let is_past = |word: &str| ["legacy", "old"].contains(&word);
-    folder.ends_with("-old")
+    folder == "trash"
+        || folder.ends_with("-old")
         || folder
             .split_once(['-', '_'])
             .is_some_and(|(a, b)| is_past(a) && is_for_any(b) || is_for_any(a) && is_past(b))

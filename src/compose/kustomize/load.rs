@@ -97,7 +97,7 @@ fn read(input: Input<'_>) -> Kustomization<'_> {
         let problem = refused(root.place, EMPTY);
         problems.push(help(
             problem,
-            "name the files that belong to it under `resources`, or write `resources: []` if there are none",
+            "name the files that belong to it under `resources`, or write `resources: []` if there are none: a sync that prunes then deletes what it had",
         ));
     }
     Kustomization {

@@ -14,6 +14,9 @@ use crate::source::Span;
 /// From the version on that took these away, clusters that still have them are few, but there are some.
 const RECENT: Version = Version::new(1, 22);
 
+const NEEDS_NEW_CLUSTER: &str =
+    "; that takes Kubernetes 1.30, and other manifests here are for an older one: name yours by `--kubernetes-version`";
+
 /// Says how to name an older cluster, and leaves it to a person to give the pods in and below such a folder the kubelet's
 /// own `sleep`, for which that cluster would refuse them.
 pub(super) fn settle(cluster: &Cluster, findings: &mut [Found]) {
@@ -30,6 +33,7 @@ pub(super) fn settle(cluster: &Cluster, findings: &mut [Found]) {
         if finding.repair.as_ref().is_some_and(adds_sleep) && is_applied_with_one(cluster.folder_of_file(finding.span))
         {
             finding.repair = finding.repair.take().map(|repair| repair.risky_if(true));
+            finding.help.iter_mut().for_each(|help| help.push_str(NEEDS_NEW_CLUSTER));
         }
         if rule.id == "kind-not-served" && gone.get(&finding.span).is_some_and(|since| *since >= RECENT) {
             finding
