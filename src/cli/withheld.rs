@@ -95,6 +95,7 @@ impl Withheld {
             || !is_named_like_a_manifest(path) && self.leaves_out(&path.join(USUAL))
             || !path.ends_with(USUAL) && path.extension().is_some() && self.is_written(path)
             || self.is_in_made_folder(path)
+            || !path.ends_with(USUAL) && self.is_fetched(path)
     }
 
     /// What the documents, scripts and pipelines say to build that are in a folder, or in one above it up to that of the
@@ -115,13 +116,19 @@ impl Withheld {
     /// Whether the project writes a file itself before it builds.
     fn is_written(&self, path: &Path) -> bool {
         let writes = |folder: &Path, known: &Folder| {
-            let fetched = || known.fetched.get_or_init(|| Fetched::into_folder(folder));
             let provisioned = || known.provisioned.get_or_init(|| written::by_terraform(folder));
             known.writes(folder).files.iter().any(|written| written == path)
-                || path.strip_prefix(folder).is_ok_and(|inside| fetched().has(inside))
                 || known.is_top && provisioned().iter().any(|name| path.ends_with(name))
         };
         written::has_source(path) || self.any_above(path, writes) || self.scripts.write(path)
+    }
+
+    /// Whether a program brings a file or a folder from another repository.
+    fn is_fetched(&self, path: &Path) -> bool {
+        self.any_above(path, |folder, known| {
+            let fetched = known.fetched.get_or_init(|| Fetched::into_folder(folder));
+            path.strip_prefix(folder).is_ok_and(|inside| fetched.has(inside))
+        })
     }
 
     /// Whether a path is in a folder that is not there, and that a script above it makes.
@@ -238,6 +245,13 @@ mod tests {
             ("shared/a.yaml", true),
         ] {
             assert_eq!(Withheld::default().has(&at("shop").join(path)), is_made, "{path}");
+        }
+        fs::create_dir_all(at(".github/workflows")).unwrap();
+        fs::write(at(".github/workflows/up.yml"), "steps:\n  - run: aws s3 cp s3://own/live.yml shop/\n").unwrap();
+        fs::write(at("vendir.yml"), "directories:\n- path: shop/upstream\n").unwrap();
+        fs::write(at("shop/hosts.tmpl.yaml"), "").unwrap();
+        for path in ["shop/live.yml", "shop/upstream", "shop/hosts.yaml"] {
+            assert!(Withheld::default().has(&at(path)), "{path}");
         }
         fs::write(at(".git/config"), "[core]\n\tsparseCheckout = true\n").unwrap();
         assert!(Withheld::default().has(&at("shop/app/web.yaml")));

@@ -23,7 +23,12 @@ const SCRIPTS: &[&str] = &["", "scripts", "hack"];
 
 /// Whether what a missing file is made of lies beside it: its template, or a chart.
 pub(super) fn has_source(path: &Path) -> bool {
-    OF_TEMPLATES.iter().any(|ending| path.with_added_extension(ending).is_file()) || is_rendered(path)
+    // `web.yaml.tmpl`, or `web.tmpl.yaml`
+    let is_template = |ending: &&str| {
+        let inside = || path.with_extension(ending).with_added_extension(path.extension().unwrap_or_default());
+        path.with_added_extension(ending).is_file() || inside().is_file()
+    };
+    OF_TEMPLATES.iter().any(is_template) || is_rendered(path)
 }
 
 /// Whether a missing file lies beside a chart that is to be rendered into it. Kustomize does not read a chart in its own
@@ -79,12 +84,23 @@ impl Written {
             let may_be_one = is_known || !name.contains('.') && path.is_file();
             may_be_one.then(|| read(&path)).flatten().filter(|text| is_known || text.starts_with("#!"))
         });
-        texts.fold(Self::default(), |mut all, text| {
+        texts.chain(pipelines(folder)).fold(Self::default(), |mut all, text| {
             all.files.extend(written(&text).into_iter().map(|path| folder.join(path)));
             all.folders.extend(made(&text).map(str::to_owned));
             all
         })
     }
+}
+
+/// The pipelines of a project, each as a script: without the keys and dashes in front of its commands.
+fn pipelines(top: &Path) -> impl Iterator<Item = String> {
+    let workflows = std::fs::read_dir(top.join(".github/workflows")).into_iter().flatten().flatten();
+    let files = workflows.map(|file| file.path()).chain([top.join(".gitlab-ci.yml")]);
+    files.filter_map(|file| read(&file)).map(|text| {
+        let lines = text.lines().map(|line| line.trim_start_matches([' ', '-']).trim_start_matches("run: "));
+        // A key is no rule of `make`.
+        lines.filter(|line| !first_word(line).ends_with(':')).collect::<Vec<_>>().join("\n")
+    })
 }
 
 /// The names of the folders that a script makes, or clones, copies or links others to.
@@ -167,6 +183,7 @@ fn targets(text: &str) -> Vec<String> {
         let rule = line.split_once(':').map(|(made, _)| made).filter(|made| made.contains('/') && !made.contains(' '));
         paths.extend(targets.chain(rule).filter_map(|word| resolve(word, &folders, DEEPEST)));
         let commands = line.split([';', '|', '&']).map(|command| command.trim_start_matches([' ', '@']));
+        let commands = commands.map(|it| it.trim_start_matches("aws s3 ").trim_start_matches("gsutil "));
         let copies = commands.filter(|command| command.starts_with("cp ") || command.starts_with("mv "));
         for copy in copies {
             let mut words: Vec<&str> = copy.split_whitespace().skip(1).filter(|word| !word.starts_with('-')).collect();

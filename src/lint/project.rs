@@ -5,6 +5,7 @@ mod company;
 mod consequences;
 mod copies;
 mod disclaimed;
+mod edited;
 pub(super) mod ended;
 mod filled;
 mod finish;
@@ -295,6 +296,7 @@ impl<'f> Project<'f> {
         frozen::settle(&mut diagnostics, &self.files);
         if let Some((repositories, _)) = &self.repositories {
             filled::settle(&mut diagnostics, repositories, &self.files);
+            edited::settle(&mut diagnostics, repositories, &self.files);
             disclaimed::settle(&mut diagnostics, repositories, &self.files);
             restarted::settle(&mut diagnostics, repositories, &self.files);
             if self.cluster.is_delivered() {

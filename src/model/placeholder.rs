@@ -59,7 +59,7 @@ pub(super) fn in_command(word: &str) -> bool {
 }
 
 /// Whether a string where a number, a boolean or a collection is due is a placeholder as a whole: also `REPLICAS`,
-/// `__replicas__`, `@replicas@`.
+/// `__replicas__`, `@replicas@`, and `ref+vault://…` of vals.
 pub(super) fn is_value(text: &str) -> bool {
     let text = text.trim();
     in_text(text)
@@ -67,6 +67,7 @@ pub(super) fn is_value(text: &str) -> bool {
         || text.starts_with("__") && text.ends_with("__")
         || is_enclosed(text, '@', '@', is_word)
         || is_request(text)
+        || text.starts_with("ref+")
 }
 
 /// Whether a text is several words in one, as programs name things: `set_by_pipeline`, `replicaCount`. Nobody takes that

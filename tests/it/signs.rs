@@ -438,3 +438,30 @@ fn a_proxy_config_lets_the_proxies_wait() {
                   spec:\n  environmentVariables:\n    EXIT_ON_ZERO_ACTIVE_CONNECTIONS: 'true'\n";
     assert_silenced("mesh-drain-shorter-than-prestop", "", config, ("'true'", "'false'"));
 }
+
+#[test]
+fn an_error_is_an_info_where_a_command_takes_it_away() {
+    let budget = "---\napiVersion: policy/v1\nkind: PodDisruptionBudget\nmetadata: {name: tide}\n\
+                  spec: {minAvailable: 1, selector: {matchLabels: {app: tide}}}\n";
+    let (guarded, nameless) = (format!("{TIDE}{budget}"), TIDE.replacen("{name: tide}", "{name: appName}", 1));
+    let part = TIDE.replace("  selector: {matchLabels: {app: tide}}\n", "");
+    let hooked = TIDE.replace("{sleep: {seconds: 20}}", "{exec: {command: [sleep, $WAIT]}}");
+    let blocks = "pdb-blocks-eviction";
+    for (rule, manifests, command, (word, other)) in [
+        ("object-rejected", &nameless, "sed -i 's|appName|tide|g' k8s/tide.yaml", ("appName", "version")),
+        ("object-rejected", &nameless, "sed -i s/appName/tide/ k8s/tide.yaml", ("tide.yaml", "ebb.yaml")),
+        ("object-rejected", &part, "kubectl patch deploy tide --patch-file k8s/tide.yaml", ("tide.yaml", "ebb.yaml")),
+        (blocks, &guarded, "sed -i 's/replicas: 1/replicas: 3/' k8s/*.yaml", ("replicas: 1", "replicas: ")),
+        (blocks, &guarded, "kubectl autoscale deploy/tide --min=3 --max=9", ("min=3", "min=1")),
+        (blocks, &guarded, "kustomize edit set replicas tide=3", ("tide", "ebb")),
+        ("prestop-unexpanded-variable", &hooked, "envsubst < k8s/tide.yaml", ("tide", "ebb")),
+    ] {
+        for (script, severity) in [(command, "info"), (&command.replace(word, other), "error")] {
+            let found = first_finding(rule, &[("k8s/tide.yaml", manifests), ("deploy.sh", script)]);
+            assert_eq!(found["severity"], severity, "{script}");
+        }
+    }
+    let versioned = TIDE.replace("{app: tide", "{version: 1.4.0, app: tide").replace("tide:1.4", "tide:1.4.0");
+    let files = [("k8s/tide.yaml", &*versioned), ("deploy.sh", "sed -i s/1.4.0/$TAG/ k8s/tide.yaml")];
+    assert_eq!(first_finding("selector-volatile-label", &files)["severity"], "error");
+}

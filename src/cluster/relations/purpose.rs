@@ -110,7 +110,9 @@ impl Purpose {
         let is_variant = parts.next().is_some_and(|part| ENVIRONMENTS.contains(&part)) && parts.nth(1).is_none();
         let is_golden = GOLDEN.iter().any(|ending| file.ends_with(ending));
         let is_refused = file.split(['-', '_', '.']).any(|part| REFUSED.contains(&part));
-        if stem.starts_with("test_") || stem.ends_with("_test") || is_golden || is_refused {
+        // A step of kuttl's: `00-assert.yaml`.
+        let is_step = stem.split_once('-').is_some_and(|(step, it)| step.parse::<u32>().is_ok() && it == "assert");
+        if is_step || stem.starts_with("test_") || stem.ends_with("_test") || is_golden || is_refused {
             Self::Test
         } else if is_aside {
             Self::Aside

@@ -3,7 +3,7 @@
 
 use std::collections::BTreeMap;
 
-use super::scripted::writer_of;
+use super::scripted::{may_mean, writer_of};
 use crate::cluster::Repositories;
 use crate::compose::kustomize::{FINDS_NOTHING, join, missing_path};
 use crate::finding::{Finding, Severity};
@@ -88,8 +88,13 @@ fn completer(diagnostic: &Diagnostic, file: &File) -> Option<&'static str> {
         ("/src/main/kubernetes/kubernetes.y", "Quarkus"),
         ("/src/main/kubernetes/openshift.y", "Quarkus"),
     ];
-    const BY_NAME: &[(&str, &str)] =
-        &[("`flink-main-container`", "Flink"), ("`jnlp`", "Jenkins"), ("`workspace-volume`", "Jenkins")];
+    const BY_NAME: &[(&str, &str)] = &[
+        ("`flink-main-container`", "Flink"),
+        ("`jnlp`", "Jenkins"),
+        ("`spark-kubernetes-driver`", "Spark"),
+        ("`spark-kubernetes-executor`", "Spark"),
+        ("`workspace-volume`", "Jenkins"),
+    ];
     let Finding { message, help, .. } = &diagnostic.finding;
     let lacks = [" has no ", "does not say", "which is not there"].iter().any(|it| message.contains(it))
         && !help.as_ref().is_some_and(|help| help.contains("did you mean"));
@@ -148,7 +153,11 @@ fn substituter(diagnostic: &Diagnostic, source: &Source, repositories: &Reposito
         _ => return None,
     };
     let fills = |line: &str| line.contains("envsubst") && line.contains(file);
-    text.contains("${").then(|| repositories.script_with(source.location(), fills))?
+    // Without braces it may as well be a slip, so the command has to name the file.
+    let names_it = |line: &str| line.split([' ', '<', '"']).any(|path| path.contains('.') && may_mean(path, source));
+    let has_braces = text.contains("${");
+    text.contains('$')
+        .then(|| repositories.script_with(source.location(), |it| fills(it) && (has_braces || names_it(it))))?
 }
 
 /// Whether a kustomization lacks one of the files that `make manifests` writes in a project of Kubebuilder's.

@@ -220,12 +220,12 @@ fn is_added(change: &Change) -> bool {
     matches!(change, Change::Append { .. })
 }
 
-fn words(line: &str) -> impl Iterator<Item = &str> {
+pub(super) fn words(line: &str) -> impl Iterator<Item = &str> {
     line.split(|letter: char| !letter.is_ascii_alphanumeric() && letter != '-')
 }
 
 /// Whether a path may mean a manifest, from some folder, as far as it has no variables.
-fn may_mean(path: &str, source: &Source) -> bool {
+pub(super) fn may_mean(path: &str, source: &Source) -> bool {
     let behind = path.rsplit_once(['$', '}']).map(|(_, rest)| rest.split_once('/').map_or("", |(_, known)| known));
     let known = behind.unwrap_or(path).trim_start_matches("../").trim_start_matches("./");
     let ends_with = |whole: &str, end: &str| whole.strip_suffix(end).is_some_and(|above| above.ends_with('/'));
