@@ -84,7 +84,9 @@ impl Written {
             let may_be_one = is_known || !name.contains('.') && path.is_file();
             may_be_one.then(|| read(&path)).flatten().filter(|text| is_known || text.starts_with("#!"))
         });
-        texts.chain(pipelines(folder)).fold(Self::default(), |mut all, text| {
+        // The folders that a pipeline makes are mostly for what it builds, and have the names of others by chance.
+        let files = pipelines(folder).flat_map(|text| written(&text)).map(|path| folder.join(path)).collect();
+        texts.fold(Self { files, folders: Vec::new() }, |mut all, text| {
             all.files.extend(written(&text).into_iter().map(|path| folder.join(path)));
             all.folders.extend(made(&text).map(str::to_owned));
             all

@@ -450,8 +450,9 @@ fn an_error_is_an_info_where_a_command_takes_it_away() {
     for (rule, manifests, command, (word, other)) in [
         ("object-rejected", &nameless, "sed -i 's|appName|tide|g' k8s/tide.yaml", ("appName", "version")),
         ("object-rejected", &nameless, "sed -i s/appName/tide/ k8s/tide.yaml", ("tide.yaml", "ebb.yaml")),
-        ("object-rejected", &part, "kubectl patch deploy tide --patch-file k8s/tide.yaml", ("tide.yaml", "ebb.yaml")),
-        (blocks, &guarded, "sed -i 's/replicas: 1/replicas: 3/' k8s/*.yaml", ("replicas: 1", "replicas: ")),
+        ("object-rejected", &part, "kubectl patch deploy tide --patch-file k8s/tide.yaml", ("--patch-file", "-f")),
+        (blocks, &guarded, "sed -i 's/replicas: 1/replicas: 3/' k8s/*.yaml", ("replicas: 3", "replicas: 0")),
+        (blocks, &guarded, "sed -i 's/replicas: 1/replicas: 3/' k8s/*.yaml", ("k8s", "dev")),
         (blocks, &guarded, "kubectl autoscale deploy/tide --min=3 --max=9", ("min=3", "min=1")),
         (blocks, &guarded, "kustomize edit set replicas tide=3", ("tide", "ebb")),
         ("prestop-unexpanded-variable", &hooked, "envsubst < k8s/tide.yaml", ("tide", "ebb")),
@@ -464,4 +465,15 @@ fn an_error_is_an_info_where_a_command_takes_it_away() {
     let versioned = TIDE.replace("{app: tide", "{version: 1.4.0, app: tide").replace("tide:1.4", "tide:1.4.0");
     let files = [("k8s/tide.yaml", &*versioned), ("deploy.sh", "sed -i s/1.4.0/$TAG/ k8s/tide.yaml")];
     assert_eq!(first_finding("selector-volatile-label", &files)["severity"], "error");
+}
+
+#[test]
+fn spark_adds_what_the_template_of_its_pods_lacks() {
+    for (name, severity) in [("spark-kubernetes-executor", "info"), ("tide", "error")] {
+        let pod = format!(
+            "apiVersion: v1\nkind: Pod\nmetadata: {{name: tide}}\n\
+             spec: {{containers: [{{name: {name}, image: 'tide:1', volumeMounts: [{{name: local, mountPath: /tmp}}]}}]}}\n"
+        );
+        assert_eq!(first_finding("object-rejected", &[("pod.yaml", &pod)])["severity"], severity, "{name}");
+    }
 }

@@ -51,6 +51,9 @@ impl Cluster<'_> {
     /// Whether a flag, a variable or a key in a file is called after such a delay, and has a time that is long enough. What a
     /// name suggests is a reason for silence, and no time to count with. Beside a hook it may be for that.
     fn has_delay_by_name(&self, container: ContainerRef<'_>, least: Duration) -> bool {
+        if self.has_hook(container) {
+            return false;
+        }
         let is_delay = |(name, time): (&str, &str)| is_called_a_delay(name) && lasts(time, "s", least);
         let words = || container.words().flatten().flat_map(words_of);
         let flags = words().zip(words().skip(1).chain([""])).filter(|(word, _)| word.starts_with('-'));
@@ -58,12 +61,11 @@ impl Cluster<'_> {
         let files = self.mounted_files(container).into_iter().filter(|file| !is_script(&file.path));
         let lines =
             files.flat_map(|file| file.text.value.lines()).filter_map(|line| line.split(['#', ';', '%']).next());
-        !self.has_hook(container)
-            && flags
-                .map(|(flag, next)| flag.split_once('=').unwrap_or((flag, next)))
-                .chain(variables)
-                .chain(lines.filter_map(|line| line.split_once([':', '='])))
-                .any(is_delay)
+        flags
+            .map(|(flag, next)| flag.split_once('=').unwrap_or((flag, next)))
+            .chain(variables)
+            .chain(lines.filter_map(|line| line.split_once([':', '='])))
+            .any(is_delay)
     }
 
     /// Whether a variable from a ConfigMap tells a container's program to stay on.

@@ -256,7 +256,7 @@ impl Cluster<'_> {
         self.containers(workload).find_map(state_in).or_else(mapped).or_else(in_file).or_else(called)
     }
 
-    /// Whether a container is told the address of one: what else its files name is for other profiles.
+    /// Whether a container is told the address of a database: what else its files name is for other profiles.
     fn has_database_server(&self, container: ContainerRef<'_>) -> bool {
         const OF_SERVERS: &[&str] =
             &["jdbc:oracle:", "mariadb://", "mysql://", "postgres://", "postgresql://", "sqlserver://"];

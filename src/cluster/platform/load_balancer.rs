@@ -211,7 +211,7 @@ impl Cluster<'_> {
         found.map(|gateway| gateway.name.place())
     }
 
-    /// Whether a route names Gateways, and none of them is such a one.
+    /// Whether a route names Gateways, and all of them are known to be another controller's than Google's.
     fn is_for_other_gateways(&self, route: Of<'_, Route>) -> bool {
         let gateways = &route.body.gateways;
         !gateways.is_empty() && gateways.iter().all(|it| self.owner.google_gateways.others.contains(&it.name.value))

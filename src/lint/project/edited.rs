@@ -3,77 +3,66 @@
 
 use super::scripted::{may_mean, words};
 use crate::cluster::Repositories;
-use crate::finding::Severity;
+use crate::finding::{Finding, Severity};
 use crate::lint::{File, locate};
 use crate::model::Body;
 use crate::report::Diagnostic;
 use crate::source::{Source, Span};
 
-/// Rules whose errors go with another value. A label that changes with each release is an error because it is replaced.
-const OF_VALUES: &[&str] = &[
-    "backend-port-unresolved",
-    "kustomization-refused",
-    "object-rejected",
-    "pdb-blocks-eviction",
-    "service-target-port-unresolved",
-    "syntax-error",
-    "wrong-type",
-    "zero-replicas",
-];
-
 /// Makes infos of these, without a fix: the command would no longer find what it looks for.
 pub(super) fn settle(diagnostics: &mut [Diagnostic], repositories: &Repositories, files: &[Option<&File>]) {
     let file_at = |place: Span| files.get(place.source.0 as usize).copied().flatten();
     for diagnostic in diagnostics.iter_mut().filter(|it| it.severity == Severity::Error && !it.is_live) {
-        let Diagnostic { rule, finding, .. } = &*diagnostic;
-        let Some(file) = file_at(finding.span) else { continue };
-        // A refusal may stand at the name of an object, whatever it is about.
-        let reason =
-            finding.message.split_once(": ").filter(|_| rule.id == "object-rejected").map(|(_, reason)| reason);
-        let by_sed = OF_VALUES
-            .contains(&rule.id)
-            .then(|| replacer_of(finding.span, reason, &file.source, repositories))
-            .flatten();
-        let by_patch = || patcher_of(&file.source, repositories).filter(|_| rule.id == "object-rejected");
-        let by_count = || {
-            let is_of_one = rule.id == "pdb-blocks-eviction" && finding.message.contains("`minAvailable: 1` of 1 pod");
-            let pods = finding.related.first().filter(|_| is_of_one)?.span;
-            let file = file_at(pods)?;
-            replacer_of(pods, None, &file.source, repositories).or_else(|| scaler_of(pods, file, repositories))
+        let Finding { span, message, related, .. } = &diagnostic.finding;
+        let Some(File { source, .. }) = file_at(*span) else { continue };
+        let by_word = |fault: &str| replacer_of(fault, *span, source, repositories);
+        let reason = match diagnostic.rule.id {
+            // A refusal may stand at the name of an object, whatever it is about.
+            "object-rejected" => {
+                message.split_once(": ").and_then(|it| by_word(it.1)).or_else(|| patcher_of(source, repositories))
+            }
+            "wrong-type" if message.ends_with("an integer") || message.ends_with("a quantity") => by_word(message),
+            "backend-port-unresolved" | "service-target-port-unresolved" => by_word(message),
+            "kustomization-refused" => source.text.get(span.start as usize..span.end as usize).and_then(by_word),
+            "pdb-blocks-eviction" if message.contains("`minAvailable: 1` of 1 pod") => {
+                related.first().and_then(|pods| scaler_of(pods.span, file_at(pods.span)?, repositories))
+            }
+            _ => None,
         };
-        let Some(reason) = by_sed.or_else(by_patch).or_else(by_count) else {
-            continue;
-        };
+        let Some(reason) = reason else { continue };
         diagnostic.finding.message.push_str(&reason);
         diagnostic.severity = Severity::Info;
         diagnostic.drop_repair();
     }
 }
 
-/// A `sed` that replaces a piece of the value at a place, which is in the reason for an error if that is given.
-fn replacer_of(place: Span, reason: Option<&str>, source: &Source, repositories: &Repositories) -> Option<String> {
-    let (before, behind) = source.text.split_at_checked(place.start as usize)?;
-    let line = format!("{}{}", before.rsplit('\n').next()?, behind.lines().next()?);
-    let line = line.split(" #").next()?;
-    let (key, _) = line.split_once(": ").unwrap_or_default();
-    let is_here = |(old, new): (&str, &str)| {
+/// A `sed` that replaces a word which is at fault, in the value at a place.
+fn replacer_of(fault: &str, place: Span, source: &Source, repositories: &Repositories) -> Option<String> {
+    /// How long a word has to be, not to be there by chance.
+    const SHORTEST: usize = 4;
+    let line = source.text.get(place.start as usize..)?.lines().next()?;
+    let value = line.split_once(": ").map_or(line, |(_, value)| value);
+    // `shop_NAME` stays a name that is refused.
+    let is_it = |(old, _): (&str, &str)| {
         old.len() >= SHORTEST
-            && line.contains(old)
-            && !format!("{key}: ").contains(old)
-            && old != new
-            && reason.is_none_or(|it| it.contains(old))
+            && old.contains(char::is_alphabetic)
+            && [value, fault].iter().all(|it| it.contains(old))
+            && !value.replace(old, "").contains('_')
     };
-    let is_it = |command: &str| {
-        let names = |path: &str| may_mean(path, source) || path.contains('*');
-        words(command).any(|word| word == "sed")
-            && command.split([' ', '\t', '"', '\'', '<']).filter(|word| word.ends_with("ml")).any(names)
-            && replacements(command).any(is_here)
-    };
-    Some(format!("; unless `sed` in `{}` replaces it", repositories.script_with(source.location(), is_it)?))
+    let script = repositories.script_with(source.location(), |command| edits(command, source).any(is_it))?;
+    Some(format!("; unless `sed` in `{script}` replaces it"))
 }
 
-/// How long a word has to be, not to be in a line by chance.
-const SHORTEST: usize = 4;
+/// What a command has `sed` look for in a file, and put in its place.
+fn edits<'c>(command: &'c str, source: &Source) -> impl Iterator<Item = (&'c str, &'c str)> {
+    let names = |path: &str| match path.rsplit_once("/*") {
+        Some((folder, _)) => may_mean(&format!("{folder}/{}", source.path.rsplit('/').next().unwrap_or("")), source),
+        None => may_mean(path, source),
+    };
+    let is_for_it = words(command).any(|word| word == "sed")
+        && command.split([' ', '\t', '"', '\'', '<']).filter(|word| word.ends_with("ml")).any(names);
+    replacements(if is_for_it { command } else { "" })
+}
 
 /// What the `s` commands in a call of `sed` look for, and what they put in its place.
 fn replacements(command: &str) -> impl Iterator<Item = (&str, &str)> {
@@ -86,26 +75,33 @@ fn replacements(command: &str) -> impl Iterator<Item = (&str, &str)> {
     })
 }
 
-/// A `kubectl patch` that takes a file.
+/// A `kubectl patch` that takes a file as its patch.
 fn patcher_of(source: &Source, repositories: &Repositories) -> Option<String> {
     let is_it = |command: &str| {
-        let rest =
-            command.split_once(" patch ").map_or("", |(_, rest)| rest.split(['&', ';', '|']).next().unwrap_or(rest));
-        rest.split([' ', '\t', '=', '"', '\'', ')']).any(|path| path.contains('.') && may_mean(path, source))
+        let rest = command.split_once(" patch ").map_or("", |(_, rest)| rest);
+        let words = || rest.split([' ', '\t', '=', '"', '\'', '(', ')']).filter(|word| !word.is_empty());
+        words()
+            .zip(words().skip(1))
+            .any(|(before, path)| matches!(before, "--patch-file" | "cat") && may_mean(path, source))
     };
     Some(format!("; but `{}` takes this file as a patch", repositories.script_with(source.location(), is_it)?))
 }
 
-/// A `kubectl autoscale` or `kustomize edit` that leaves several pods of the workload at a place.
+/// A `kubectl autoscale`, `kustomize edit` or `sed` that leaves several pods of the workload at a place.
 fn scaler_of(place: Span, file: &File, repositories: &Repositories) -> Option<String> {
     let name = locate::object_at(file, place).filter(|it| matches!(it.body, Body::Workload(_)))?.name();
+    let is_several = |pods: &str| pods.parse::<u32>().is_ok_and(|pods| pods > 1);
+    let raises =
+        |(old, new): (&str, &str)| old == "replicas: 1" && new.strip_prefix("replicas: ").is_some_and(is_several);
     let is_it = |command: &str| {
-        let is_several = |key: &str| {
-            let mut all = command.split([' ', '=', '"', '\'']).skip_while(|word| *word != key);
-            all.nth(1).and_then(|pods| pods.parse::<u32>().ok()).is_some_and(|pods| pods > 1)
+        let has_several = |key: &str| {
+            command.split([' ', '=', '"', '\'']).skip_while(|word| *word != key).nth(1).is_some_and(is_several)
         };
-        command.contains(" autoscale ") && words(command).any(|word| word == name) && is_several("--min")
-            || command.contains(" edit set replicas ") && is_several(name)
+        // Up to its first option a command says what it is about.
+        let scaled = command.split_once(" autoscale ").and_then(|(_, rest)| rest.split(" -").next()).unwrap_or("");
+        words(scaled).any(|word| word == name) && has_several("--min")
+            || command.contains(" edit set replicas ") && has_several(name)
+            || edits(command, &file.source).any(raises)
     };
     Some(format!("; unless `{}` gives it more pods", repositories.script_with(file.source.location(), is_it)?))
 }

@@ -154,7 +154,13 @@ fn substituter(diagnostic: &Diagnostic, source: &Source, repositories: &Reposito
     };
     let fills = |line: &str| line.contains("envsubst") && line.contains(file);
     // Without braces it may as well be a slip, so the command has to name the file.
-    let names_it = |line: &str| line.split([' ', '<', '"']).any(|path| path.contains('.') && may_mean(path, source));
+    let names_it = |line: &str| {
+        // A list behind it names all the variables that it fills in.
+        let mut calls = line
+            .split(['&', ';'])
+            .filter(|it| it.contains("envsubst") && !it.contains("envsubst '") && !it.contains("envsubst \""));
+        calls.any(|call| call.split([' ', '<', '"']).any(|path| path.contains('.') && may_mean(path, source)))
+    };
     let has_braces = text.contains("${");
     text.contains('$')
         .then(|| repositories.script_with(source.location(), |it| fills(it) && (has_braces || names_it(it))))?
