@@ -54,7 +54,10 @@ impl Cluster<'_> {
         if self.has_hook(container) {
             return false;
         }
-        let is_delay = |(name, time): (&str, &str)| is_called_a_delay(name) && lasts(time, "s", least);
+        let is_number =
+            |time: &str| time.trim_start_matches([' ', '"', '\'']).starts_with(|it: char| it.is_ascii_digit());
+        let is_delay =
+            |(name, time): (&str, &str)| is_number(time) && is_called_a_delay(name) && lasts(time, "s", least);
         let words = || container.words().flatten().flat_map(words_of);
         let flags = words().zip(words().skip(1).chain([""])).filter(|(word, _)| word.starts_with('-'));
         let variables = self.written_variables(container).into_iter().filter_map(|it| Some((it.name, it.text?)));
@@ -207,8 +210,7 @@ fn is_called_a_delay(name: &str) -> bool {
 fn delay_of_variable(name: &str) -> Option<&'static OwnDelay> {
     // `SHUTDOWN_WAIT_TIMEOUT` is a limit, and `IDLE_SHUTDOWN_DELAY` has nothing to do with the signal.
     let is_other = |rest: &str| rest.split('_').any(|word| ["IDLE", "JOBS", "NODE", "TIMEOUT"].contains(&word));
-    let is_it =
-        |known: &str| name.split_once(known).is_some_and(|(before, after)| !is_other(before) && !is_other(after));
+    let is_it = |known: &str| name.contains(known) && !name.split(known).any(is_other);
     OWN_DELAYS.iter().find(|row| row.variable.as_deref().is_some_and(is_it))
 }
 

@@ -248,7 +248,8 @@ impl Cluster<'_> {
         };
         let in_file = || {
             let mut files = self.containers(workload).flat_map(|container| self.mounted_files(container));
-            let file = files.find(|file| file.text.value.lines().any(names_embedded))?;
+            let may_name_one = |text: &str| text.contains("sqlite") || text.contains("jdbc:");
+            let file = files.find(|it| may_name_one(&it.text.value) && it.text.value.lines().any(names_embedded))?;
             (!self.containers(workload).any(|it| self.has_database_server(it)))
                 .then(|| (file.text.place(), OWN_DATABASE))
         };
