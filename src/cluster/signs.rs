@@ -93,7 +93,7 @@ fn adds_hooks(objects: &[Object], text: &str) -> bool {
         let has =
             |word| text.get(object.span.start as usize..object.span.end as usize).is_some_and(|it| it.contains(word));
         let mutates = match object.kind.as_str() {
-            "ClusterPolicy" | "Policy" => has("mutate:"),
+            "ClusterPolicy" | "Policy" => has("mutate:") || has("\"mutate\""),
             kind => ["Assign", "MutatingAdmissionPolicy", "MutatingPolicy"].contains(&kind),
         };
         mutates && has("preStop")
