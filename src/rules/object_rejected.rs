@@ -189,6 +189,9 @@ fn finding(cluster: &Cluster, workload: WorkloadRef<'_>, rejection: &Rejection<'
         Rejection::Required(it) => Finding::at(it.place, format!("{refused}: {} has no `{}`", it.owner, it.field))
             .label(format!("no `{}`", it.field))
             .help(it.help),
+        Rejection::Invalid(it) => {
+            Finding::at(it.place, format!("{refused}: {}", it.why)).label("not valid").help(&it.help)
+        }
         Rejection::Letters(field, written) => {
             Finding::at(written.span, format!("{refused}: there is no {field} `{}`", written.value))
                 .label("not in capitals")

@@ -3,11 +3,13 @@
 
 mod required;
 mod service;
+mod values;
 
 use std::collections::BTreeSet;
 
 use self::required::Required;
 pub use self::service::ServiceRejection;
+use self::values::Invalid;
 use crate::cluster::relations::select::{Match, matches};
 use crate::cluster::{Cluster, Distance, Feature, Of, WorkloadRef, port_name_mistake};
 use crate::model::{
@@ -55,6 +57,8 @@ pub enum Rejection<'c> {
     Deadline(Span),
     /// A part of its pods lacks a field that has no default.
     Required(Required),
+    /// A field has a value that it does not take.
+    Invalid(Invalid),
     /// A field of this name, a probe's `scheme` or a port's `protocol`, is not in capitals.
     Letters(&'static str, &'c Spanned<String>),
     /// A variable has a value by each of these fields.
@@ -115,6 +119,7 @@ impl Cluster<'_> {
         let found = found.chain(restart_rejection(workload)).chain(deadline.map(|it| Rejection::Deadline(it.place())));
         let mut found: Vec<Rejection<'_>> = found.collect();
         if !self.may_be_completed(workload) {
+            found.extend(values::invalid(body, &template.spec).into_iter().map(Rejection::Invalid));
             found.extend(lacks(workload));
             found.extend(host_port_rejection(&template.spec));
             let is_explained = |it: &Required| {
