@@ -19,9 +19,9 @@ mod trial;
 
 pub use crate::repair::{Change, Repair, Target, Value};
 pub use apply::{Round, round};
-#[cfg(feature = "cli")]
-pub(crate) use rounds::repeat;
 pub use rounds::{FixedFile, Outcome, in_rounds};
+#[cfg(feature = "cli")]
+pub(crate) use rounds::{repeat, reveals};
 #[cfg(feature = "cli")]
 pub(crate) use trial::{needs_trial, wakes_a_hook, withdraw};
 

@@ -225,7 +225,7 @@ impl Turn {
 }
 
 /// Whether a rule is about what nobody could judge before it is repaired.
-pub(super) fn reveals(rule: &Rule) -> bool {
+pub(crate) fn reveals(rule: &Rule) -> bool {
     rule.group == Group::Input || rule.replaces.contains(&ALL)
 }
 

@@ -138,6 +138,11 @@ impl Lost<'_> {
         if let (Some(only), None, true) = (fit.next().and_then(|it| it.name.known()), fit.next(), is_clear) {
             return finding.help(format!("write `targetPort: {only}` if that is meant, or else the port's number"));
         }
+        if let ([only], Some(_)) = (candidates, value)
+            && let Some(own) = only.name.known().filter(|own| cluster.would_open_console(service, name, own))
+        {
+            return finding.help(format!("write `targetPort: {own}` if clients from outside are to reach that one"));
+        }
         finding
             .help(match candidates.iter().filter(has_its_number).find_map(|it| it.name.known()) {
                 Some(own) if is_unfit && service.ports.len() == 1 && cluster.is_inside(service) => format!(

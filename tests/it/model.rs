@@ -179,7 +179,7 @@ fn keys_that_resemble_a_field_are_misspelled() {
          ?8:77 `httpGet` has no field `periodSeconds` / move it to the probe beside `httpGet`",
     );
     check(
-        &deployment("template: {spec: {terminationgraceperiodseconds: 9}}"),
+        &deployment("template: {spec: {terminationgraceperiodseconds: 90}}"),
         "?4:21 `spec` has no field `terminationgraceperiodseconds` / write `terminationGracePeriodSeconds`",
     );
     check(

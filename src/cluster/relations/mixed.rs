@@ -20,6 +20,13 @@ pub struct Stranger<'c> {
     pub why: Strangeness,
 }
 
+impl Stranger<'_> {
+    /// Whether requests reach it: for a port by name, a Service leaves out the pods that do not have that.
+    pub fn gets_traffic(&self) -> bool {
+        self.why == Strangeness::Job || matches!(self.target, PortRef::Number(_))
+    }
+}
+
 /// Why a workload behind a Service cannot answer what the others do.
 #[derive(Copy, Clone, Debug, PartialEq, Eq)]
 pub enum Strangeness {

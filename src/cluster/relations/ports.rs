@@ -326,6 +326,12 @@ impl Cluster<'_> {
                 && is_kept_inside()
     }
 
+    /// Whether a Service would lead clients from outside to a console, if it took the port `own` for the one that it `wants`.
+    pub fn would_open_console(&self, service: Of<'_, Service>, wants: &str, own: &str) -> bool {
+        let is_console = |name: &str| name.split('-').any(|part| ["console", "dashboard", "ui"].contains(&part));
+        is_console(own) && !is_console(wants) && !is_console(service.object.name()) && !self.is_inside(service)
+    }
+
     /// The port of that name that a workload's pods have for another protocol.
     pub fn port_of_other_protocol<'c>(&'c self, workload: WorkloadRef<'c>, name: &str) -> Option<&'c ContainerPort> {
         let containers = self.containers(workload).chain(self.native_sidecars(workload));

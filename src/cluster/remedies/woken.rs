@@ -125,6 +125,14 @@ impl Cluster<'_> {
         finding
     }
 
+    /// Whether the workload around a place would get requests that are meant for another one, as soon as it runs.
+    pub(crate) fn would_take_traffic(&self, place: Span) -> bool {
+        self.workload_at(place).is_some_and(|workload| {
+            let mut strangers = self.services_of(workload).filter_map(|service| self.stranger_of(service));
+            strangers.any(|it| it.workload.id == workload.id && it.gets_traffic())
+        })
+    }
+
     /// An autoscaler that works on a workload today, and that another one would not replace.
     pub fn rival_over(&self, workload: WorkloadRef<'_>, other: &Object) -> Option<Of<'_, Autoscaler>> {
         self.autoscalers_of(workload).find(|it| !it.object.is_called_as(other) && self.decides(*it))

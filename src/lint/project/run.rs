@@ -4,6 +4,8 @@ use super::weigh::{self, Elsewhere};
 use super::{Found, Listener, Step, added, consequences, outdated, silence};
 use crate::cluster::Cluster;
 use crate::config::Config;
+use crate::finding::Finding;
+use crate::fix::reveals;
 use crate::join::{Join, by_parts};
 use crate::rule::Rule;
 use crate::rules::RULES;
@@ -24,13 +26,7 @@ pub(in crate::lint) fn run(
         for rule in rules {
             (rule.check)(cluster, &mut found);
             findings.extend(found.drain(..).map(|mut finding| {
-                if finding
-                    .repair
-                    .as_ref()
-                    .is_some_and(|it| !cluster.bears(it) || added::is_unasked(cluster, config, rule, &finding))
-                {
-                    finding.repair = None;
-                }
+                withhold_repair(cluster, config, rule, &mut finding);
                 weigh::weigh(cluster, rule, &mut finding, elsewhere);
                 (rule, Box::new(finding))
             }));
@@ -46,4 +42,15 @@ pub(in crate::lint) fn run(
         outdated::settle(cluster, &mut findings);
     }
     findings
+}
+
+/// Takes a repair away that would make an outage, or that nobody has asked for.
+fn withhold_repair(cluster: &Cluster, config: &Config, rule: &Rule, finding: &mut Finding) {
+    let Some(repair) = &finding.repair else { return };
+    if !cluster.bears(repair) || added::is_unasked(cluster, config, rule, finding) {
+        finding.repair = None;
+    } else if reveals(rule) && cluster.would_take_traffic(finding.span) {
+        finding.repair = None;
+        finding.by_hand = Some("once its pods run, a Service sends them requests that are meant for others");
+    }
 }

@@ -93,6 +93,9 @@ impl<'t> Field<'t> {
             (_, "runAsNonRoot", Value::Bool(true)) if self.number_above("runAsUser", 1) == 0 => {
                 "the kubelet then starts no container with `runAsUser: 0`"
             }
+            ("PodSpec", "terminationGracePeriodSeconds", Value::Int(..30)) => {
+                "its pods then have less time to stop than the 30 s of the default"
+            }
             ("PodSpec", "nodeName", _) => "its pods can then run on no other node",
             ("HTTPGetAction" | "TCPSocketAction", "host", _) => {
                 "the kubelet then asks that `host`, as its node knows it, and not the pod"
