@@ -56,7 +56,7 @@ pub(crate) fn in_shell(script: &str) -> Vec<String> {
 /// The certain mistake in a command without a shell.
 pub(super) fn mistake(command: &[&str]) -> Option<Ineffective> {
     let program = command.first()?;
-    if program.trim().contains(char::is_whitespace) && !is_windows_program(program) {
+    if program.trim().contains(char::is_whitespace) && !is_windows_program(program) && !is_one_path(program) {
         return Some(Ineffective::ShellSyntaxWithoutShell { word: (*program).to_owned() });
     }
     if let Some((option, _)) = joined_option(command) {
@@ -83,11 +83,12 @@ pub(super) fn mistake(command: &[&str]) -> Option<Ineffective> {
     Some(Ineffective::UnexpandedVariable { reference, in_shell: false })
 }
 
-/// The words of a command as a script. The value of an option and an address stay one word each; anything else may be a piece
+/// The words of a command as a script. The value of an option, a path and an address stay one word each; anything else may be a piece
 /// of the script.
 pub fn join_words(command: &[&str]) -> String {
     let written = |(before, word): (&&str, &&str)| {
-        let is_value = *before == "-c" || before.starts_with('-') && !word.contains([';', '&', '|', '>']);
+        let is_value =
+            *before == "-c" || is_one_path(word) || before.starts_with('-') && !word.contains([';', '&', '|', '>']);
         let falls_apart = if word.contains([' ', '"']) { is_value } else { word.contains("://") && word.contains('&') };
         match (falls_apart && !word.starts_with(['"', '\'', '-']), word.contains(['$', '\''])) {
             (false, _) => (*word).to_owned(),
@@ -138,6 +139,17 @@ pub(crate) fn joined_option<'w>(command: &[&'w str]) -> Option<(&'w str, String)
 /// `$(cat /run/app.pid)`, also when its words were split; `$(NAME)` is a mistake of its own.
 fn substitutes(word: &str) -> bool {
     word.split_once("$(").is_some_and(|(_, inner)| !is_constant_name(inner.split(')').next().unwrap_or(inner).trim()))
+}
+
+/// Whether a word with a blank is the path of one program: `/opt/my app/stop.sh`, but not `/bin/sh scripts/stop.sh`.
+pub(crate) fn is_one_path(word: &str) -> bool {
+    let Some((before, behind)) = word.split_once(' ') else { return false };
+    let names_program = before.contains("bin/") || basename(before).contains('.');
+    before.starts_with('/')
+        && !names_program
+        && word.chars().all(|it| it.is_alphanumeric() || " /._-".contains(it))
+        && behind.split(' ').all(|part| part.starts_with(char::is_alphanumeric))
+        && behind.rsplit(' ').next().is_some_and(|last| last.contains('/'))
 }
 
 /// `C:\Program Files\app.exe`

@@ -30,15 +30,17 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
             AfterStop::Delays(delay) => format!(" and only then waits {}", seconds(delay)),
             AfterStop::Ends | AfterStop::WaitsForExit | AfterStop::Unknown => String::new(),
         };
+        let is_doubtful = cluster.may_stop_helper(container, stop);
+        let (what, provided) = if is_doubtful { ("a process", "if that is the server, ") } else { ("the server", "") };
         let mut finding = Finding::at(
             container.hook_place().unwrap_or_else(|| container.title()),
             format!(
-                "the hook of container `{}` stops the server at once (`{}`){after}: requests that still arrive are refused",
+                "the hook of container `{}` stops {what} at once (`{}`){after}: {provided}requests that still arrive are refused",
                 container.name(),
                 stop.command
             ),
         )
-        .label("stops the server first")
+        .label(format!("stops {what} first"))
         // The wait behind the stop stays: without it SIGTERM would cut the graceful stop short.
         .help(cluster.delay_advice(container))
         .about(container.subject());
@@ -48,8 +50,8 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         } else if !delays_late && cluster.fixed_replicas(container.workload) == Some(1) {
             // Without the hook it would stop as early, and nothing says that its owner minds.
             finding = finding.severity(Severity::Warning);
-        } else if !exposed || matches!(container.pre_stop(), Some(Action::HttpGet { .. })) {
-            // What a path does is only known by its name.
+        } else if !exposed || is_doubtful || matches!(container.pre_stop(), Some(Action::HttpGet { .. })) {
+            // What a path or a process does is only known by its name.
             finding = finding.severity(Severity::Warning);
         }
         finding.timeline = cluster.timeline(container);

@@ -6,7 +6,7 @@ use serde::Deserialize;
 
 use super::data::{self, matches};
 use crate::cluster::{Cluster, ContainerRef, Image};
-use crate::hook::{Hook, Ineffective, joined_option};
+use crate::hook::{Hook, Ineffective, is_one_path, joined_option};
 use crate::model::{Action, Container, Field, PodTemplate, Probe};
 
 /// A row of `data/shellless.yaml`.
@@ -98,7 +98,7 @@ impl Cluster<'_> {
         if program.contains(char::is_whitespace) {
             // A path may have a blank in it.
             let is_path = program.starts_with('/') && command.len() > 1 && !program.contains(" -");
-            return (!is_path).then_some((program, Unstartable::SeveralWords));
+            return (!is_path && !is_one_path(program)).then_some((program, Unstartable::SeveralWords));
         }
         let has_path = container.env.iter().any(|variable| variable.name == "PATH");
         let is_as_published =
