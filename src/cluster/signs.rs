@@ -111,8 +111,11 @@ fn syncs_on_server(text: &str) -> bool {
 /// Source: NVIDIA/k8s-device-plugin `README.md`, "Shared Access to GPUs".
 fn slices_gpus(text: &str) -> bool {
     static KEY: LazyLock<Finder<'_>> = LazyLock::new(|| Finder::new(" timeSlicing:"));
+    static MPS: LazyLock<Finder<'_>> = LazyLock::new(|| Finder::new(" mps:"));
     let is_key = |at: usize| text.get(..at).is_some_and(|before| before.trim_end_matches(' ').ends_with('\n'));
-    KEY.find_iter(text.as_bytes()).any(is_key)
+    // `mps` by itself only says where its daemon keeps files.
+    let is_of_sharing = |at: usize| text.get(..at).is_some_and(|before| before.trim_end().ends_with("sharing:"));
+    KEY.find_iter(text.as_bytes()).any(is_key) || MPS.find_iter(text.as_bytes()).any(is_of_sharing)
 }
 
 /// Whether an IngressClass or a Service asks for the controller of a domain.
@@ -123,7 +126,7 @@ fn names_class(text: &str, domain: &str) -> bool {
 }
 
 /// The words behind a key, however deep it is and in whichever style, but not in comments other than ytt's code.
-pub(super) fn values_of<'t>(key: &'t str, text: &'t str) -> impl Iterator<Item = &'t str> {
+pub(crate) fn values_of<'t>(key: &'t str, text: &'t str) -> impl Iterator<Item = &'t str> {
     let lines = text.lines().map(|line| line.strip_prefix("#@").unwrap_or(line));
     let fields = lines.filter_map(|line| line.split('#').next()).flat_map(|line| line.split(['{', ',', '}']));
     let bare = |word: &'t str| word.trim_matches([' ', '-', '"', '\'']);

@@ -28,6 +28,8 @@ pub struct Workload {
     pub template: Option<PodTemplate>,
     /// `spec.workloadRef` of a Rollout.
     pub workload_ref: Option<TargetRef>,
+    /// Whether its `scaleDown` has Argo Rollouts stop the pods of that workload.
+    pub stops_referred: bool,
     /// `spec.minReadySeconds`
     pub min_ready_seconds: Field<i64>,
     /// `spec.progressDeadlineSeconds`
@@ -56,12 +58,16 @@ pub struct Workload {
     pub active_deadline: Field<i64>,
     /// `backoffLimit` of a Job, or of a CronJob's Jobs.
     pub backoff_limit: Field<i64>,
+    /// `backoffLimitPerIndex` of a Job, or of a CronJob's Jobs.
+    pub backoff_limit_per_index: Field<i64>,
     /// `parallelism` of a Job: how many pods work at once.
     pub parallelism: Field<i64>,
     /// `completions` of a Job: how many have to succeed.
     pub completions: Field<i64>,
     /// Whether a Job has a `podFailurePolicy` that ignores some failures.
     pub has_failure_policy: bool,
+    /// Whether its `podFailurePolicy` says that an eviction is a failure without a second try.
+    pub gives_up_when_evicted: bool,
     /// Whether a Job replaces a pod only once that has ended: by `podReplacementPolicy`, or as any `podFailurePolicy` implies.
     pub replaces_ended: bool,
     /// `storageClassName` of each of `volumeClaimTemplates`.

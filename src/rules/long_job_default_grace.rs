@@ -35,6 +35,12 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         } else {
             ""
         };
+        let (field, retries) = workload.retries();
+        let step = if is_default {
+            "set `terminationGracePeriodSeconds` to the time in which it can finish or save its work".to_owned()
+        } else {
+            format!("write `{field}: 1` if it can go on or begin anew")
+        };
         let mut finding = Finding::at(
             place,
             format!(
@@ -45,17 +51,11 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         )
         .label("a long job")
         .help(format!(
-            "{}{waits}, or annotate its pods with `cluster-autoscaler.kubernetes.io/safe-to-evict: \"false\"` and `karpenter.sh/do-not-disrupt: \"true\"`{anew}",
-            if is_default {
-                "set `terminationGracePeriodSeconds` to the time in which it can finish or save its work"
-            } else {
-                "write `backoffLimit: 1` if it can go on or begin anew"
-            }
+            "{step}{waits}, or annotate its pods with `cluster-autoscaler.kubernetes.io/safe-to-evict: \"false\"` and `karpenter.sh/do-not-disrupt: \"true\"`{anew}"
         ))
         .about(workload.subject());
         if fails {
-            let limit = workload.backoff_limit.place().unwrap_or(place);
-            finding = finding.because(limit, "no second try");
+            finding = finding.because(retries.place().unwrap_or(place), "no second try");
             // Who starts it by hand looks after it.
             if !workload.is_started_by_hand() && !comes_again && !cluster.is_session(workload) {
                 finding = finding.severity(Severity::Warning);

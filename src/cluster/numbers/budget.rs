@@ -241,8 +241,17 @@ impl Cluster<'_> {
         pods: impl Fn(WorkloadRef<'c>) -> Option<i64>,
     ) -> Option<BudgetNumbers<'c>> {
         let has_more = self.counts_unread_pods(budget)
+            || self.workloads_of_budget(budget).any(|it| self.leaves_former_pods(it))
             || budget.selector.as_ref().is_some_and(|selector| self.may_select_more(budget.object, selector));
         self.numbers_under(budget, budget.limit(), pods).filter(|_| !has_more)
+    }
+
+    /// Whether the Deployment behind a Rollout's `workloadRef` asks for pods of its own, which Argo Rollouts leaves running.
+    /// Source: argo-rollouts `docs/migrating.md`, "Reference Deployment From Rollout".
+    fn leaves_former_pods(&self, workload: WorkloadRef<'_>) -> bool {
+        let referred = self.relations.templates.targets_of(workload.id).iter();
+        !workload.stops_referred
+            && referred.filter_map(|&id| self.workload_body(id)).any(|it| it.replicas.known() > Some(&0))
     }
 
     fn numbers_under<'c>(

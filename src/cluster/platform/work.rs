@@ -33,6 +33,14 @@ const QUEUES: &[&str] = &[
 const LONG: i64 = 1800;
 
 impl WorkloadRef<'_> {
+    /// The field that limits how often a job tries again, with its name: the one for each index where that allows none.
+    pub fn retries(&self) -> (&'static str, &Field<i64>) {
+        match self.backoff_limit_per_index.known() {
+            Some(0) => ("backoffLimitPerIndex", &self.backoff_limit_per_index),
+            _ => ("backoffLimit", &self.backoff_limit),
+        }
+    }
+
     /// Whether a job only runs when somebody starts it.
     pub fn is_started_by_hand(&self) -> bool {
         self.suspend.known() == Some(&true) || self.schedule.known().is_some_and(|it| never_comes(it))
@@ -65,7 +73,7 @@ impl Cluster<'_> {
             || says("karpenter.sh/do-not-disrupt", "true")
             || self.budgets_of(workload).any(|budget| budget.blocks_always())
             || annotations.incomplete;
-        (workload.is_job() && deadline.value >= LONG && !stays).then_some(deadline)
+        (workload.is_job() && deadline.value >= LONG && !stays && !workload.gives_up_when_evicted).then_some(deadline)
     }
 
     /// Whether a CronJob does the same again within a week, as most do that go on where they stopped, or Argo CD makes a Job
@@ -89,9 +97,9 @@ impl Cluster<'_> {
             && limit.is_some_and(|limit| live.number("failed").unwrap_or(0) >= *limit)
     }
 
-    /// Whether a Job is over as soon as one of its pods is evicted.
+    /// Whether a Job fails when one of its pods is evicted.
     pub fn fails_when_evicted(&self, workload: WorkloadRef<'_>) -> bool {
-        workload.backoff_limit.known() == Some(&0) && !workload.has_failure_policy
+        workload.retries().1.known() == Some(&0) && !workload.has_failure_policy
     }
 }
 

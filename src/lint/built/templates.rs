@@ -4,7 +4,7 @@ use super::carry::Carrier;
 use super::help::only_one_below;
 use super::keys;
 use super::offers::{is_for_data, is_for_probe};
-use crate::cluster::{BY_SLEEP, FOR_MINIMUM, GRACE, NO_MINIMUM};
+use crate::cluster::{BY_SLEEP, FOR_MINIMUM, GRACE, NO_MINIMUM, values_of};
 use crate::compose::Remark;
 use crate::compose::helm::is_for_environment;
 use crate::compose::helm::{self, values_in};
@@ -234,15 +234,15 @@ impl Carrier<'_> {
     fn with_heir(&self, help: String, template: &str, place: Span) -> String {
         if help.contains(NO_MINIMUM)
             && !template.contains("else")
-            && let Some(file) = self.heir(place, |text| values_of(text, "minAvailable").next().is_some())
+            && let Some(file) = self.heir(place, |text| values_of("minAvailable", text).next().is_some())
         {
             return format!(
                 "{help}; values with a `minAvailable` of their own, as in `{file}`, then need `maxUnavailable: null`"
             );
         }
         let has_no_surge = |text: &str| {
-            values_of(text, "maxSurge").any(|it| it == "0" || it == "0%")
-                && values_of(text, "maxUnavailable").next().is_none()
+            values_of("maxSurge", text).any(|it| it == "0" || it == "0%")
+                && values_of("maxUnavailable", text).next().is_none()
         };
         match help.starts_with("set `maxUnavailable: 0`").then(|| self.heir(place, has_no_surge)).flatten() {
             Some(file) => {
@@ -386,12 +386,6 @@ impl Carrier<'_> {
             && self.is_packed(self.world.origin(built))
             && !self.remarks(built).any(Remark::is_key)
     }
-}
-
-/// What the lines of a file of values give to a key, at any depth.
-fn values_of<'t>(text: &'t str, key: &'t str) -> impl Iterator<Item = &'t str> {
-    let values = text.lines().filter_map(move |line| line.trim_start().strip_prefix(key)?.strip_prefix(':'));
-    values.map(|value| value.split('#').next().unwrap_or(value).trim_matches([' ', '"', '\'']))
 }
 
 /// The field for which some help has a value that is empty to Helm, and a template another one in its place.

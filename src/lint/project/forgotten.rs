@@ -12,6 +12,9 @@ use crate::lint::worlds::paths::{folder_of, up_from};
 use crate::report::Diagnostic;
 use crate::source::SourceId;
 
+/// Source: argo-cd `docs/user-guide/directory.md`, "Skipping File Rendering".
+const SKIP: &str = "+argocd:skip-file-rendering";
+
 /// Makes an info of each finding that rests on such a file, unless a document, a script or a pipeline says to apply it.
 pub(super) fn settle(
     diagnostics: &mut [Diagnostic],
@@ -42,6 +45,7 @@ pub(super) fn settle(
                 let folder = folder_of(location);
                 let is_unordered = || {
                     worlds.is_excluded(location)
+                        || file.whole_text().is_some_and(|text| text.contains(SKIP))
                         || (worlds.passes_over(file) || worlds.is_retired(folder) && printers.is_empty())
                             && !is_printed(folder_of(file.source.within_project()))
                             && !is_by_hand(folder)

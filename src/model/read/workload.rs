@@ -76,6 +76,10 @@ pub(super) fn workload(kind: WorkloadKind, object: &Fields<'_, '_>, metadata: &M
             WorkloadKind::Rollout => target_ref(&spec, "workloadRef", &CUSTOM),
             _ => None,
         },
+        stops_referred: spec
+            .get("workloadRef")
+            .and_then(|it| it.node.at(&["scaleDown"])?.as_str())
+            .is_some_and(|when| when != "never"),
         min_ready_seconds: spec.int("minReadySeconds"),
         progress_deadline_seconds: spec.int("progressDeadlineSeconds"),
         revision_history_limit: spec.int("revisionHistoryLimit"),
@@ -90,6 +94,7 @@ pub(super) fn workload(kind: WorkloadKind, object: &Fields<'_, '_>, metadata: &M
         kept_jobs: spec.int("successfulJobsHistoryLimit"),
         active_deadline: job.as_ref().unwrap_or(&spec).int("activeDeadlineSeconds"),
         backoff_limit: job.as_ref().unwrap_or(&spec).int("backoffLimit"),
+        backoff_limit_per_index: job.as_ref().unwrap_or(&spec).int("backoffLimitPerIndex"),
         parallelism: job.as_ref().unwrap_or(&spec).int("parallelism"),
         completions: job.as_ref().unwrap_or(&spec).int("completions"),
         has_failure_policy: job
@@ -97,6 +102,7 @@ pub(super) fn workload(kind: WorkloadKind, object: &Fields<'_, '_>, metadata: &M
             .unwrap_or(&spec)
             .get("podFailurePolicy")
             .is_some_and(|it| it.node.to_json().contains("Ignore")),
+        gives_up_when_evicted: gives_up_when_evicted(job.as_ref().unwrap_or(&spec)),
         replaces_ended: replaces_ended(job.as_ref().unwrap_or(&spec)),
         claim_classes: spec.each("volumeClaimTemplates", &CUSTOM).iter().map(claim_class).collect(),
         claim_templates: spec.items("volumeClaimTemplates").len(),
@@ -180,6 +186,7 @@ fn empty(kind: WorkloadKind) -> Workload {
         strategy: Strategy::default(),
         template: None,
         workload_ref: None,
+        stops_referred: false,
         min_ready_seconds: Field::Absent,
         progress_deadline_seconds: Field::Absent,
         revision_history_limit: Field::Absent,
@@ -194,9 +201,11 @@ fn empty(kind: WorkloadKind) -> Workload {
         kept_jobs: Field::Absent,
         active_deadline: Field::Absent,
         backoff_limit: Field::Absent,
+        backoff_limit_per_index: Field::Absent,
         parallelism: Field::Absent,
         completions: Field::Absent,
         has_failure_policy: false,
+        gives_up_when_evicted: false,
         replaces_ended: false,
         claim_classes: Vec::new(),
         claim_templates: 0,
@@ -297,4 +306,11 @@ fn paused(kind: WorkloadKind, spec: &Fields<'_, '_>) -> Field<bool> {
 fn replaces_ended(job: &Fields<'_, '_>) -> bool {
     job.get("podFailurePolicy").is_some()
         || job.get("podReplacementPolicy").is_some_and(|it| it.node.text() == "Failed")
+}
+
+/// The first rule that matches decides.
+fn gives_up_when_evicted(job: &Fields<'_, '_>) -> bool {
+    let rules = job.get("podFailurePolicy").and_then(|policy| policy.node.at(&["rules"]));
+    let first = rules.and_then(|rules| rules.items().find(|rule| rule.to_json().contains("DisruptionTarget")));
+    first.and_then(|rule| rule.at(&["action"])?.as_str()).is_some_and(|it| matches!(it, "FailJob" | "FailIndex"))
 }
