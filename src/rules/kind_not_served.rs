@@ -9,7 +9,9 @@ use crate::source::SourceId;
 use crate::words::count;
 
 pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
+    let mut classes: BTreeMap<SourceId, (Finding, usize)> = BTreeMap::new();
     for (object, why) in cluster.unserved() {
+        let is_old_class = matches!((&why, &object.object.body), (Unserved::Removed(..), Body::StorageClass(_)));
         let (kind, api_version) = (object.kind.value.as_str(), object.api_version.value.as_str());
         let refused = format!("the API server refuses {}", object.title());
         let set = |key: &'static str, value: &str, written: &str| {
@@ -66,8 +68,14 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         if let Some(harm) = cluster.harm_once_served(object) {
             (finding.help, finding.repair) = (finding.help.map(|help| format!("{help}; {harm}")), None);
         }
-        out.push(finding.about(object.subject()));
+        let finding = finding.about(object.subject());
+        if is_old_class {
+            classes.entry(finding.span.source).and_modify(|(_, more)| *more += 1).or_insert((finding, 0));
+        } else {
+            out.push(finding);
+        }
     }
+    out.extend(classes.into_values().map(|(first, more)| with_others(first, more)));
     out.extend(of_other_kinds(cluster));
 }
 
@@ -92,11 +100,15 @@ fn of_other_kinds(cluster: &Cluster) -> impl Iterator<Item = Finding> {
         if matches!(first.kind, ProblemKind::Gone { alone: true, .. }) {
             finding = finding.severity(Severity::Info);
         }
-        if more > 0 {
-            finding.message.push_str(&format!("; it refuses {} here, too", count(more, "more object")));
-        }
-        finding
+        with_others(finding, more)
     })
+}
+
+fn with_others(mut finding: Finding, more: usize) -> Finding {
+    if more > 0 {
+        finding.message.push_str(&format!("; it refuses {} here, too", count(more, "more object")));
+    }
+    finding
 }
 
 /// What else is different in the version of today.
