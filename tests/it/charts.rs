@@ -757,6 +757,9 @@ fn what_a_chart_only_prints_in_its_tests_is_an_info() {
         // Without it a pipeline may install the chart with these values.
         std::fs::remove_file(chart.path().join("ct.yaml")).ok();
     }
+    std::fs::rename(chart.path().join("ci/prod-values.yaml"), chart.path().join("ci/test-values.yaml")).unwrap();
+    let report = report(chart.path(), &["--isolated", "--select", "pdb-blocks-eviction"]);
+    assert_eq!(report["diagnostics"][0]["severity"], "info", "{report}");
 }
 
 #[test]
