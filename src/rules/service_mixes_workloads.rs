@@ -34,6 +34,10 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
             .severity(Severity::Info),
         };
         let finding = match cluster.label_against(service, &stranger) {
+            // DNS hands out the addresses of all pods, whatever their ports are called.
+            _ if service.is_headless() && cluster.answers_another_port(service, &stranger) => {
+                finding.help(format!("give {other} a Service of its own for its clients, then let this one select {rightful} alone"))
+            }
             _ if cluster.answers_another_port(service, &stranger) => finding.help(format!(
                 "give the ports of the pods names, and write these as `targetPort`: each then leads to its own pods{IN_TWO_STEPS}"
             )),

@@ -74,7 +74,7 @@ fn others_of_a_loop_keep_their_replicas() {
         "apiVersion: autoscaling/v2\nkind: HorizontalPodAutoscaler\nmetadata: {name: till}\n\
          spec: {scaleTargetRef: {apiVersion: apps/v1, kind: Deployment, name: till}, minReplicas: 2, maxReplicas: 9}\n",
     );
-    advises(&chart, "replicas-fight-autoscaler", "only where this autoscaler is printed");
+    advises(&chart, "replicas-fight-autoscaler", "only while this autoscaler is off");
     advises(&chart, "replicas-fight-autoscaler", "prints 1 other object");
     let of_both = report(chart.path(), &["--isolated", "--select", "missing-prestop-delay"]).to_string();
     assert!(of_both.contains("preStop") && !of_both.contains("other object"));

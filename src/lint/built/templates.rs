@@ -86,7 +86,7 @@ impl Carrier<'_> {
             // Without an autoscaler and without the line there is one pod.
             "replicas-fight-autoscaler" => help.replacen(
                 "remove `replicas` at",
-                "leave out `replicas` only where this autoscaler is printed, and at",
+                "print `replicas` only while this autoscaler is off, and make that change at",
                 1,
             ),
             "quorum-even-replicas" if template.contains("until ") && help.contains("members first") => {
