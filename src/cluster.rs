@@ -224,6 +224,8 @@ pub struct Cluster<'o> {
     shared_namespaces: OnceLock<foldhash::HashSet<String>>,
     /// The workloads that an autoscaler just misses.
     missed_workloads: OnceLock<foldhash::HashSet<u32>>,
+    /// The workloads to which a Service sends the requests of others.
+    taking_traffic: OnceLock<foldhash::HashSet<u32>>,
 }
 
 /// An object as it reaches the cluster.
@@ -375,6 +377,7 @@ impl<'o> Cluster<'o> {
             stray_budgets: OnceLock::new(),
             shared_namespaces: OnceLock::new(),
             missed_workloads: OnceLock::new(),
+            taking_traffic: OnceLock::new(),
             objects,
             problems,
             unused_ignores: Vec::new(),

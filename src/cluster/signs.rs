@@ -114,7 +114,10 @@ fn slices_gpus(text: &str) -> bool {
     static MPS: LazyLock<Finder<'_>> = LazyLock::new(|| Finder::new(" mps:"));
     let is_key = |at: usize| text.get(..at).is_some_and(|before| before.trim_end_matches(' ').ends_with('\n'));
     // `mps` by itself only says where its daemon keeps files.
-    let is_of_sharing = |at: usize| text.get(..at).is_some_and(|before| before.trim_end().ends_with("sharing:"));
+    let is_of_sharing = |at: usize| {
+        let mut above = text.get(..at).unwrap_or("").lines().rev().map(str::trim);
+        above.find(|line| !line.is_empty() && !line.starts_with('#')) == Some("sharing:")
+    };
     KEY.find_iter(text.as_bytes()).any(is_key) || MPS.find_iter(text.as_bytes()).any(is_of_sharing)
 }
 

@@ -141,15 +141,15 @@ fn substitutes(word: &str) -> bool {
     word.split_once("$(").is_some_and(|(_, inner)| !is_constant_name(inner.split(')').next().unwrap_or(inner).trim()))
 }
 
-/// Whether a word with a blank is the path of one program: `/opt/my app/stop.sh`, but not `/bin/sh scripts/stop.sh`.
+/// Whether a word with a blank is the path of one script: `/opt/my app/stop.sh`, but not `/bin/sh scripts/stop.sh`.
 pub(crate) fn is_one_path(word: &str) -> bool {
     let Some((before, behind)) = word.split_once(' ') else { return false };
-    let names_program = before.contains("bin/") || basename(before).contains('.');
+    let names_program = before.contains("bin/") || is_shell(before) || basename(before).contains('.');
     before.starts_with('/')
         && !names_program
         && word.chars().all(|it| it.is_alphanumeric() || " /._-".contains(it))
         && behind.split(' ').all(|part| part.starts_with(char::is_alphanumeric))
-        && behind.rsplit(' ').next().is_some_and(|last| last.contains('/'))
+        && behind.rsplit(' ').next().is_some_and(|last| last.contains('/') && last.rsplit('.').next() == Some("sh"))
 }
 
 /// `C:\Program Files\app.exe`

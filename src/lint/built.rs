@@ -298,7 +298,8 @@ impl Project<'_> {
     /// Whether the project has a chart tested with a file of values that is made for that.
     fn tests_chart_with(&self, values: &File) -> bool {
         const SEVERAL: usize = 3;
-        let is_called_so = values.source.location().rsplit('/').next().is_some_and(|name| name.starts_with("test"));
+        let is_called_so =
+            matches!(values.source.location().rsplit('/').next(), Some("test-values.yaml" | "testing-values.yaml"));
         let are_several = || self.files().filter(|file| file.is_only_for_chart_test()).nth(SEVERAL - 1).is_some();
         values.is_for_chart_test() && self.files().any(File::sets_up_chart_tests)
             || values.is_only_for_chart_test() && (is_called_so || are_several())

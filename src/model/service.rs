@@ -182,7 +182,7 @@ pub struct PersistentVolumeClaim {
 pub struct PersistentVolume {
     /// `spec.storageClassName`, or the annotation before it.
     pub storage_class: Field<String>,
-    /// Whether it is a folder or a disk of a node: `local`, `hostPath`, or one that only a single node can reach.
+    /// Whether it is a folder of a node: `local` or `hostPath`.
     pub of_node: bool,
     /// Whether any node can mount it at any time, whatever its access mode: `nfs` and its like.
     pub of_network: bool,

@@ -241,17 +241,22 @@ impl Cluster<'_> {
         pods: impl Fn(WorkloadRef<'c>) -> Option<i64>,
     ) -> Option<BudgetNumbers<'c>> {
         let has_more = self.counts_unread_pods(budget)
-            || self.workloads_of_budget(budget).any(|it| self.leaves_former_pods(it))
             || budget.selector.as_ref().is_some_and(|selector| self.may_select_more(budget.object, selector));
-        self.numbers_under(budget, budget.limit(), pods).filter(|_| !has_more)
+        let numbers = self.numbers_under(budget, budget.limit(), &pods).filter(|_| !has_more)?;
+        if numbers.matched.iter().all(|it| self.former_pods(it.workload) == 0) {
+            return Some(numbers);
+        }
+        // Somebody may have stopped these by hand, so that only what holds with and without them is certain.
+        let with_former = self.numbers_under(budget, budget.limit(), |it| Some(pods(it)? + self.former_pods(it)))?;
+        let verdict = |it: &BudgetNumbers<'_>| (it.allowed == 0, it.desired == 0);
+        (verdict(&numbers) == verdict(&with_former)).then_some(numbers)
     }
 
-    /// Whether the Deployment behind a Rollout's `workloadRef` asks for pods of its own, which Argo Rollouts leaves running.
+    /// The `replicas` of the Deployment behind a Rollout's `workloadRef`, if Argo Rollouts leaves them running.
     /// Source: argo-rollouts `docs/migrating.md`, "Reference Deployment From Rollout".
-    fn leaves_former_pods(&self, workload: WorkloadRef<'_>) -> bool {
-        let referred = self.relations.templates.targets_of(workload.id).iter();
-        !workload.stops_referred
-            && referred.filter_map(|&id| self.workload_body(id)).any(|it| it.replicas.known() > Some(&0))
+    fn former_pods(&self, workload: WorkloadRef<'_>) -> i64 {
+        let referred = self.relations.templates.targets_of(workload.id).first().filter(|_| !workload.stops_referred);
+        referred.and_then(|&id| self.workload_body(id)?.replicas.known().copied()).unwrap_or(0)
     }
 
     fn numbers_under<'c>(

@@ -3,13 +3,17 @@
 use foldhash::{HashMap, HashSet};
 
 use crate::cluster::{Cluster, Of, Reach};
-use crate::model::{Body, Object, PersistentVolume, PersistentVolumeClaim, names_file_system, never_attaches};
+use crate::model::{
+    Body, Expression, Object, Operator, PersistentVolume, PersistentVolumeClaim, names_file_system, never_attaches,
+};
 
 /// All of these volumes.
 #[derive(Default)]
 pub(in crate::cluster) struct Volumes {
     /// Folders of a node.
     pub(in crate::cluster) of_nodes: Sort,
+    /// Disks that a single node can reach. Other volumes of their classes may move.
+    pinned: Sort,
     /// File systems of a network.
     of_network: Sort,
     /// The storage classes of all but these.
@@ -35,8 +39,12 @@ pub(in crate::cluster) struct Sort {
 
 impl Sort {
     fn add(&mut self, volume: Of<'_, PersistentVolume>) {
-        self.names.insert(volume.object.name().to_owned());
         self.classes.extend(volume.storage_class.known().cloned());
+        self.add_without_class(volume);
+    }
+
+    fn add_without_class(&mut self, volume: Of<'_, PersistentVolume>) {
+        self.names.insert(volume.object.name().to_owned());
         if let Some((name, namespace)) = volume.kept_for.clone() {
             self.kept_for.entry(name).or_default().push(namespace);
         }
@@ -53,10 +61,11 @@ impl Sort {
 }
 
 impl Cluster<'_> {
-    /// Whether the volume behind a claim is a folder of one node, where all pods of the claim run.
+    /// Whether the volume behind a claim is a folder or a disk of one node, where all pods of the claim run.
     pub(in crate::cluster) fn is_node_local(&self, claim: Of<'_, PersistentVolumeClaim>) -> bool {
         self.reach_of(claim.storage_class.known().map(String::as_str)) == Reach::Node
             || self.volumes().of_nodes.is_behind(claim)
+            || self.volumes().pinned.is_behind(claim)
     }
 
     /// Whether the volume behind a claim is a network's file system. No node holds it, so its access mode is a word only.
@@ -78,6 +87,9 @@ impl Cluster<'_> {
             for volume in self.linked(&self.all.others, a_volume) {
                 if volume.of_node {
                     all.of_nodes.add(volume);
+                } else if !volume.of_network && matches!(&*volume.node_terms, [term] if term.iter().any(names_one_node))
+                {
+                    all.pinned.add_without_class(volume);
                 }
                 if volume.of_network {
                     all.of_network.add(volume);
@@ -92,4 +104,13 @@ impl Cluster<'_> {
 
 fn a_volume(object: &Object) -> Option<&PersistentVolume> {
     if let Body::Volume(body) = &object.body { Some(body) } else { None }
+}
+
+/// Whether a requirement is met by a single node: by its name, or by the label that a driver such as TopoLVM has for that.
+fn names_one_node(requirement: &Expression) -> bool {
+    let is_key = |key: &String| matches!(key.rsplit('/').next(), Some("hostname" | "node" | "nodename"));
+    let is_name = |value: &String| !matches!(value.as_str(), "" | "true");
+    requirement.operator.known() == Some(&Operator::In)
+        && requirement.key.known().is_some_and(is_key)
+        && matches!(&*requirement.values, [only] if only.known().is_some_and(is_name))
 }

@@ -37,19 +37,21 @@ const GUIDES: &[&str] =
 const OF_HELPERS: &[&str] = &["consume", "health", "horizon", "mailer", "queue", "schedule", "worker"];
 
 impl Cluster<'_> {
-    /// Whether a hook stops a process by a name that nothing ties to its container's server, so that it may be a helper's.
+    /// Whether all that a hook does is to stop a process by a name that nothing ties to its container's server, so that it may be a helper's.
     pub fn may_stop_helper(&self, container: ContainerRef<'_>, stop: &StopAction) -> bool {
-        const INTERPRETERS: &[&str] = &["beam", "php", "python", "ruby", "uwsgi"];
+        const OF_SERVERS: &[&str] = &[".jar", "beam", "caddy", "openresty", "php", "python", "ruby", "server", "uwsgi"];
         let mut words = stop.command.split_whitespace();
         let is_by_name = words.next().is_some_and(|it| it.ends_with("pkill") || it.ends_with("killall"));
         let is_tied = |name: &str| {
-            RUNTIMES.iter().chain(INTERPRETERS).any(|known| name.contains(known))
+            RUNTIMES.iter().chain(OF_SERVERS).any(|known| name.contains(known))
                 || is_there_for(container.container, name)
                 || name.contains(container.name())
                 || container.words().flatten().any(|word| word.contains(name))
         };
         let names = words.filter(|word| !word.starts_with('-'));
-        is_by_name && !names.map(|name| name.trim_matches(['"', '\''])).any(is_tied)
+        is_by_name
+            && self.hook_chores(container) == 1
+            && !names.map(|name| name.trim_matches(['"', '\'', '^', '$'])).any(is_tied)
     }
 
     /// Whether a container's preStop hook does nothing but sleep, and say so.

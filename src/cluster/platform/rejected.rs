@@ -119,7 +119,7 @@ impl Cluster<'_> {
         let found = found.chain(restart_rejection(workload)).chain(deadline.map(|it| Rejection::Deadline(it.place())));
         let mut found: Vec<Rejection<'_>> = found.collect();
         if !self.may_be_completed(workload) {
-            found.extend(values::invalid(body, &template.spec).into_iter().map(Rejection::Invalid));
+            found.extend(values::invalid(workload, &template.spec).into_iter().map(Rejection::Invalid));
             found.extend(lacks(workload));
             found.extend(host_port_rejection(&template.spec));
             let is_explained = |it: &Required| {

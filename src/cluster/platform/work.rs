@@ -33,10 +33,12 @@ const QUEUES: &[&str] = &[
 const LONG: i64 = 1800;
 
 impl WorkloadRef<'_> {
-    /// The field that limits how often a job tries again, with its name: the one for each index where that allows none.
+    /// The field that limits how often a job tries again, with its name: the one for each index where only that allows none.
     pub fn retries(&self) -> (&'static str, &Field<i64>) {
         match self.backoff_limit_per_index.known() {
-            Some(0) => ("backoffLimitPerIndex", &self.backoff_limit_per_index),
+            Some(0) if self.backoff_limit.known() != Some(&0) => {
+                ("backoffLimitPerIndex", &self.backoff_limit_per_index)
+            }
             _ => ("backoffLimit", &self.backoff_limit),
         }
     }

@@ -22,7 +22,7 @@ pub struct Stranger<'c> {
 
 impl Stranger<'_> {
     /// Whether requests reach it: for a port by name, a Service leaves out the pods that do not have that.
-    pub fn gets_traffic(&self) -> bool {
+    fn gets_traffic(&self) -> bool {
         self.why == Strangeness::Job || matches!(self.target, PortRef::Number(_))
     }
 }
@@ -46,6 +46,20 @@ impl Cluster<'_> {
     /// The first workload behind a Service that is a Job, another one's worker or another application, or declares other
     /// ports than the one that the Service sends traffic to, while another one has it.
     pub fn stranger_of<'c>(&'c self, service: Of<'c, Service>) -> Option<Stranger<'c>> {
+        self.strangers_of(service, 1)?.pop()
+    }
+
+    /// Whether a Service sends a workload requests that are meant for another one.
+    pub(in crate::cluster) fn takes_traffic_of_others(&self, workload: WorkloadRef<'_>) -> bool {
+        let all = self.taking_traffic.get_or_init(|| {
+            let strangers = self.services().filter_map(|it| self.strangers_of(it, usize::MAX)).flatten();
+            strangers.filter(Stranger::gets_traffic).map(|it| it.workload.id).collect()
+        });
+        all.contains(&workload.id)
+    }
+
+    /// Up to so many of those at the first port that has one.
+    fn strangers_of<'c>(&'c self, service: Of<'c, Service>, most: usize) -> Option<Vec<Stranger<'c>>> {
         if !self.carries_traffic(service) || !self.selection_is_certain(service.id) {
             return None;
         }
@@ -76,7 +90,7 @@ impl Cluster<'_> {
             let is_rival =
                 |it: &&WorkloadRef<'c>| answers(it) && answers(&&first) && self.is_rival(**it, first, service);
             if let Some(&workload) = workloads.iter().take(FEW).skip(1).find(is_rival) {
-                return Some(Stranger { workload, rightful: first, port, target, why: Strangeness::Job });
+                return Some(vec![Stranger { workload, rightful: first, port, target, why: Strangeness::Job }]);
             }
             let other = |workload: &&WorkloadRef<'c>| {
                 // What a probe asks is there, declared or not, and so is where a program is told to listen.
@@ -95,26 +109,30 @@ impl Cluster<'_> {
                     (self.replicas_of(**workload).lowest != Some(0) || is_scaled()) && !workload.is_started_by_hand();
                 (!workload.is_long_running() || lacks_port || is_worker()) && has_pods
             };
-            let workload = workloads.iter().find(other)?;
-            // Where nobody declares anything, the Job is still none of them.
-            let rightful = workloads.iter().filter(|other| other.id != workload.id).find(answers).or_else(|| {
-                let job = !workload.is_long_running();
-                workloads.iter().find(|workload| job && workload.is_long_running())
-            })?;
-            // Two variants of one workload are never there together.
-            let variants = workload.object.is_called_as(rightful.object);
-            // Neither declares the port then, and the same program listens on the same ones.
-            let runs_the_same = || {
-                let first = self.main_container(*workload).zip(self.main_container(*rightful));
-                first.is_some_and(|(own, theirs)| {
-                    own.repository() == theirs.repository() && own.words().eq(theirs.words())
-                })
+            let stranger = |workload: &WorkloadRef<'c>| {
+                // Where nobody declares anything, the Job is still none of them.
+                let rightful =
+                    workloads.iter().filter(|other| other.id != workload.id).find(answers).or_else(|| {
+                        let job = !workload.is_long_running();
+                        workloads.iter().find(|workload| job && workload.is_long_running())
+                    })?;
+                // Two variants of one workload are never there together.
+                let variants = workload.object.is_called_as(rightful.object);
+                // Neither declares the port then, and the same program listens on the same ones.
+                let runs_the_same = || {
+                    let first = self.main_container(*workload).zip(self.main_container(*rightful));
+                    first.is_some_and(|(own, theirs)| {
+                        own.repository() == theirs.repository() && own.words().eq(theirs.words())
+                    })
+                };
+                if variants || workload.is_long_running() && !has(*rightful) && runs_the_same() {
+                    return None;
+                }
+                let why = if has(*workload) { Strangeness::Job } else { Strangeness::NoPort };
+                Some(Stranger { workload: *workload, rightful: *rightful, port, target: target.clone(), why })
             };
-            if variants || workload.is_long_running() && !has(*rightful) && runs_the_same() {
-                return None;
-            }
-            let why = if has(*workload) { Strangeness::Job } else { Strangeness::NoPort };
-            Some(Stranger { workload: *workload, rightful: *rightful, port, target, why })
+            let found: Vec<Stranger<'c>> = workloads.iter().filter(other).take(most).map_while(stranger).collect();
+            (!found.is_empty()).then_some(found)
         })
     }
 

@@ -92,7 +92,7 @@ impl Cluster<'_> {
                 (format!("{help}, but only if the pods that its `podAffinity` requires run on several nodes"), None)
             }
             Some(Tie::Label(label)) => {
-                let ends = "a single one could never be drained";
+                let ends = "a single node could never be drained";
                 (format!("{help}, but only if several nodes have the label `{label}`: {ends}"), None)
             }
         }

@@ -127,10 +127,7 @@ impl Cluster<'_> {
 
     /// Whether the workload around a place would get requests that are meant for another one, as soon as it runs.
     pub(crate) fn would_take_traffic(&self, place: Span) -> bool {
-        self.workload_at(place).is_some_and(|workload| {
-            let mut strangers = self.services_of(workload).filter_map(|service| self.stranger_of(service));
-            strangers.any(|it| it.workload.id == workload.id && it.gets_traffic())
-        })
+        self.workload_at(place).is_some_and(|workload| self.takes_traffic_of_others(workload))
     }
 
     /// An autoscaler that works on a workload today, and that another one would not replace.

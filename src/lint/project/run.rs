@@ -49,8 +49,13 @@ fn withhold_repair(cluster: &Cluster, config: &Config, rule: &Rule, finding: &mu
     let Some(repair) = &finding.repair else { return };
     if !cluster.bears(repair) || added::is_unasked(cluster, config, rule, finding) {
         finding.repair = None;
-    } else if reveals(rule) && cluster.would_take_traffic(finding.span) {
+    } else if starts_pods(rule) && cluster.would_take_traffic(finding.span) {
         finding.repair = None;
         finding.by_hand = Some("once its pods run, a Service sends them requests that are meant for others");
     }
+}
+
+/// Whether the fixes of a rule let an object count that is refused. Without a misspelled field it may run already.
+fn starts_pods(rule: &Rule) -> bool {
+    reveals(rule) && rule.id != "misspelled-field"
 }

@@ -8,8 +8,8 @@ use crate::model::fields::{
     SERVICE, SERVICE_PORT,
 };
 use crate::model::{
-    ApiService, Backend, Expression, Field, Gateway, GatewayReference, Metadata, Operator, PersistentVolume,
-    PersistentVolumeClaim, PortRef, Route, Service, ServiceMonitor, ServicePort, Spanned, placeholder,
+    ApiService, Backend, Field, Gateway, GatewayReference, Metadata, PersistentVolume, PersistentVolumeClaim, PortRef,
+    Route, Service, ServiceMonitor, ServicePort, Spanned, placeholder,
 };
 use crate::yaml::Value;
 
@@ -238,28 +238,19 @@ pub(super) fn class_of(object: &Fields<'_, '_>, spec: Option<&Fields<'_, '_>>) -
 pub(super) fn volume(object: &Fields<'_, '_>) -> PersistentVolume {
     let spec = object.fields("spec", &CUSTOM);
     let has = |name: &str| spec.as_ref().is_some_and(|spec| spec.get(name).is_some());
+    let of_node = has("local") || has("hostPath");
     let driver = spec.as_ref().and_then(|spec| spec.fields("csi", &CUSTOM)).map(|csi| csi.text("driver"));
     let of_network = ["nfs", "cephfs", "glusterfs", "azureFile"].into_iter().any(has)
         || driver.is_some_and(|driver| driver.known().is_some_and(|name| crate::model::never_attaches(name)));
     let affinity = spec.as_ref().and_then(|spec| spec.fields("nodeAffinity", &CUSTOM)?.fields("required", &CUSTOM));
     let claim = spec.as_ref().and_then(|spec| spec.fields("claimRef", &CUSTOM));
-    let node_terms = affinity.as_ref().map(node_selector_terms).unwrap_or_default();
-    let is_tied = matches!(node_terms.as_slice(), [term] if term.iter().any(names_one_node));
     PersistentVolume {
         kept_for: claim.and_then(|it| Some((it.text("name").known()?.clone(), it.text("namespace").known().cloned()))),
-        of_node: has("local") || has("hostPath") || is_tied && !of_network,
+        of_node,
         of_network,
-        node_terms,
+        node_terms: affinity.as_ref().map(node_selector_terms).unwrap_or_default(),
         storage_class: class_of(object, spec.as_ref()),
     }
-}
-
-/// Whether a requirement is met by a single node: by its name, or by the label that a driver such as TopoLVM has for that.
-fn names_one_node(requirement: &Expression) -> bool {
-    let is_name = |key: &String| matches!(key.rsplit('/').next(), Some("hostname" | "node" | "nodename"));
-    requirement.operator.known() == Some(&Operator::In)
-        && requirement.values.len() == 1
-        && requirement.key.known().is_some_and(is_name)
 }
 
 pub(super) fn service_monitor(object: &Fields<'_, '_>) -> ServiceMonitor {

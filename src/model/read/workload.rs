@@ -15,6 +15,7 @@ use crate::model::fields::{
 use crate::model::{
     Field, Metadata, PodTemplate, Rolling, Strategy, Volume, Workload, WorkloadKind, forbids_more, recreates_for_one,
 };
+use crate::yaml::Node;
 
 /// The names of a kind's spec.
 pub(super) fn spec_names(kind: WorkloadKind) -> &'static Mapping {
@@ -310,7 +311,8 @@ fn replaces_ended(job: &Fields<'_, '_>) -> bool {
 
 /// The first rule that matches decides.
 fn gives_up_when_evicted(job: &Fields<'_, '_>) -> bool {
-    let rules = job.get("podFailurePolicy").and_then(|policy| policy.node.at(&["rules"]));
-    let first = rules.and_then(|rules| rules.items().find(|rule| rule.to_json().contains("DisruptionTarget")));
+    let is_about_eviction =
+        |rule: &Node<'_>| rule.text().contains("DisruptionTarget") && !rule.text().contains("False");
+    let first = job.get("podFailurePolicy").and_then(|it| it.node.at(&["rules"])?.items().find(is_about_eviction));
     first.and_then(|rule| rule.at(&["action"])?.as_str()).is_some_and(|it| matches!(it, "FailJob" | "FailIndex"))
 }

@@ -2,7 +2,8 @@
 //! are replaced.
 //! Source: kubernetes `pkg/apis/core/validation/validation.go` and `pkg/apis/apps/validation/validation.go`.
 
-use crate::model::{Container, Field, PodSpec, Probe, SpreadConstraint, Workload, typing_mistakes};
+use crate::cluster::WorkloadRef;
+use crate::model::{Container, Field, PodSpec, Probe, SpreadConstraint, typing_mistakes};
 use crate::source::Span;
 
 /// A value that no API server takes.
@@ -15,11 +16,12 @@ pub struct Invalid {
     pub help: String,
 }
 
-pub(super) fn invalid(workload: &Workload, spec: &PodSpec) -> Vec<Invalid> {
+pub(super) fn invalid(workload: WorkloadRef<'_>, spec: &PodSpec) -> Vec<Invalid> {
     let own = [
-        below("replicas", &workload.replicas, 0),
-        below("minReadySeconds", &workload.min_ready_seconds, 0),
-        slip("podManagementPolicy", &workload.pod_management_policy, &["OrderedReady", "Parallel"]),
+        below("replicas", &workload.replicas, 0).filter(|_| workload.is_replicated()),
+        below("minReadySeconds", &workload.min_ready_seconds, 0).filter(|_| !workload.is_job()),
+        slip("podManagementPolicy", &workload.pod_management_policy, &["OrderedReady", "Parallel"])
+            .filter(|_| workload.is_stateful()),
     ];
     let containers = spec.containers.iter().chain(&spec.init_containers);
     let others = spec.spread.iter().flat_map(of_constraint).chain(containers.flat_map(of_container));
