@@ -133,6 +133,7 @@ pub(super) fn mind_labels(first: &mut Finding, later: &Finding) {
 /// counts there, too, and takes another step.
 pub(super) fn heed((first, of_first): (&mut Finding, &Built), (later, of_later): (&Finding, &Built)) {
     const BUT: &str = "; but in ";
+    const MORE: &str = " and others";
     let has_way = |finding: &Finding, built: &Built| finding.repair.is_some() || !built.wishes.is_empty();
     let (is_open, is_later_open) = (has_way(first, of_first), has_way(later, of_later));
     let name = |built: &Built| built.roots.first().map(|root| root.name.clone()).filter(|name| !name.is_empty());
@@ -144,8 +145,14 @@ pub(super) fn heed((first, of_first): (&mut Finding, &Built), (later, of_later):
     let (Some(help), Some(other)) = (&mut first.help, &later.help) else { return };
     let mut ways = help.split(BUT);
     let usual = ways.next().unwrap_or("");
-    let is_said = is_one_step(usual, other)
-        || ways.any(|way| is_one_step(way.split_once(": ").map_or(way, |(_, step)| step), &beyond(usual, other)));
+    let mut exceptions = ways.filter_map(|way| way.split_once(": "));
+    if let Some((there, _)) = exceptions.find(|(_, step)| is_one_step(step, &beyond(usual, other))) {
+        if !there.ends_with(MORE) && name(of_later).is_some_and(|name| name != there) {
+            *help = help.replacen(&format!("{BUT}{there}: "), &format!("{BUT}{there}{MORE}: "), 1);
+        }
+        return;
+    }
+    let is_said = is_one_step(usual, other);
     // What the usual way does on top of the other one is not wrong there.
     let is_more = |rest: &str| rest.starts_with("; ") || rest.starts_with(" and `terminationGracePeriodSeconds");
     let is_said = is_said || is_open == is_later_open && behind(other, usual).is_some_and(is_more);
