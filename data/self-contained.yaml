@@ -7,6 +7,7 @@
 - {name: alertmanager, source: "https://prometheus.io/docs/alerting/latest/alertmanager/#high-availability"}
 - {name: all-in-one, source: "https://www.jaegertracing.io/docs/1.62/deployment/#all-in-one"}
 - {name: apache/devlake, source: "https://github.com/apache/devlake-helm-chart/issues/244"}
+- {name: apicurio-registry-mem, source: "https://github.com/Apicurio/apicurio-registry"}
 - {name: atlantis, source: "https://github.com/runatlantis/atlantis/issues/1571"}
 - {name: atlassian/bitbucket, source: "https://github.com/atlassian/data-center-helm-charts/blob/00f2910d9e6ddc21908388d402a8688ca7f039b9/docs/docs/userguide/CONFIGURATION.md#clustering"}
 - {name: atlassian/bitbucket-server, source: "https://github.com/atlassian/data-center-helm-charts/blob/00f2910d9e6ddc21908388d402a8688ca7f039b9/docs/docs/userguide/CONFIGURATION.md#clustering"}
@@ -14,9 +15,12 @@
 - {name: atlassian/confluence-server, source: "https://github.com/atlassian/data-center-helm-charts/blob/00f2910d9e6ddc21908388d402a8688ca7f039b9/docs/docs/userguide/CONFIGURATION.md#clustering"}
 - {name: authelia, source: "https://www.authelia.com/overview/authorization/statelessness"}
 - {name: azurite, source: "https://github.com/Azure/Azurite"}
+- {name: beanstalkd, source: "https://github.com/beanstalkd/beanstalkd"}
+- {name: camunda-bpm-platform, source: "https://github.com/camunda/docker-camunda-bpm-platform"}
 - {name: cassandra, source: "https://github.com/docker-library/docs/blob/005e14928067297469820349a57c116266e174d5/cassandra/content.md"}
 - {name: centrifugo, source: "https://github.com/centrifugal/centrifugal.dev/blob/01ede0d6388476082438ceb8e436bf45cb487c2f/docs/server/engines.md"}
 - {name: chroma, source: "https://github.com/amikos-tech/chromadb-chart/issues/70"}
+- {name: code-server, source: "https://github.com/coder/code-server"}
 - {name: collabora/code, source: "https://github.com/CollaboraOnline/online/pull/5012"}
 - {name: configurable-http-proxy, source: "https://github.com/jupyterhub/jupyterhub/issues/1932"}
 - {name: consul, source: "https://github.com/docker-library/docs/blob/0ae36885f70c6b2c9cec9447aea87c58ac376e3c/consul/content.md"}
@@ -32,10 +36,13 @@
 - {name: dunglas/mercure, source: "https://github.com/dunglas/mercure/blob/0028e7bf9666af28c414814431f43d28903f09fd/charts/mercure/values.yaml"}
 - {name: dynamodb-local, source: "https://docs.aws.amazon.com/amazondynamodb/latest/developerguide/DynamoDBLocal.html"}
 - {name: eclipse-mosquitto, source: "https://github.com/eclipse-mosquitto/mosquitto/issues/1347"}
+- {name: elasticmq, source: "https://github.com/softwaremill/elasticmq"}
+- {name: elasticmq-native, source: "https://github.com/softwaremill/elasticmq"}
 - {name: electricsql/electric, source: "https://hex.pm/packages/electric/1.0.0-beta.15/files/lib/electric/postgres/lock_connection.ex"}
 - {name: emqx, source: "https://docs.emqx.com/en/emqx/latest/deploy/cluster/create-cluster.html"}
 - {name: etherpad, source: "https://github.com/ether/etherpad/issues/3680"}
 - {name: eventstore/eventstore, source: "https://developers.eventstore.com/server/v22.10/cluster.html"}
+- {name: flipt, source: "https://github.com/flipt-io/flipt"}
 - {name: flower, source: "https://flower.readthedocs.io/en/latest/config.html#persistent"}
 - {name: forgejo, source: "https://code.forgejo.org/forgejo-helm/forgejo-helm/src/branch/main/docs/ha-setup.md"}
 - {name: frps, source: "https://github.com/fatedier/frp/issues/3112"}
@@ -63,8 +70,10 @@
 - {name: jupyterhub, source: "https://github.com/jupyterhub/jupyterhub/issues/1932"}
 - {name: jupyterhub/k8s-hub, source: "https://github.com/jupyterhub/jupyterhub/issues/1932"}
 - {name: keel, source: "https://github.com/keel-hq/keel/blob/master/cmd/keel/main.go"}
+- {name: kestra, source: "https://github.com/kestra-io/kestra"}
 - {name: keycloak, source: "https://www.keycloak.org/server/caching"}
 - {name: kubecost1/cost-model, source: "https://github.com/kubecost/kubecost/pull/1568"}
+- {name: label-studio, source: "https://github.com/HumanSignal/label-studio"}
 - {name: livekit-server, source: "https://docs.livekit.io/transport/self-hosting/distributed.md"}
 - {name: localstack, source: "https://docs.localstack.cloud/aws/developer-tools/snapshots/persistence/"}
 - {name: loki, source: "https://grafana.com/docs/loki/latest/get-started/deployment-modes/"}
@@ -95,6 +104,7 @@
 - {name: onlyoffice/documentserver, source: "https://github.com/ONLYOFFICE/Docker-DocumentServer/issues/176"}
 - {name: open-webui, source: "https://docs.openwebui.com/troubleshooting/multi-replica/"}
 - {name: openbao, source: "https://openbao.org/docs/configuration/storage/filesystem/"}
+- {name: openfga, source: "https://github.com/openfga/openfga"}
 - {name: openldap, source: "https://github.com/osixia/docker-openldap/blob/01116df28bb4e54eec5c30b0937be05d3b30a5d7/README.md#multi-master-replication"}
 - {name: peerjs-server, source: "https://github.com/peers/peerjs-server/issues/281"}
 - {name: peertube, source: "https://github.com/Chocobozzz/PeerTube/issues/894"}

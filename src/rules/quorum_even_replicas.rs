@@ -58,6 +58,8 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
                 let when = if is_apart { ", once there is a place for it apart from the others" } else { "" };
                 let admit = |command| format!(", and admit the new pod by `{command}`, unless a script does");
                 finding.help(format!("{advice}{when}{}", quorum.admits.map(admit).unwrap_or_default()))
+            } else if cluster.may_list_members_in_file(workload) {
+                finding.help(format!("{advice}; if a mounted file lists the members, add the new one there first"))
             } else {
                 let repair = autoscaler.is_none().then(|| Repair::risky(advice.as_str()));
                 let repair = repair.and_then(|repair| workload.set_in_spec(repair, field, members + 1));

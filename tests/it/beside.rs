@@ -820,9 +820,9 @@ fn a_cluster_may_be_as_old_as_its_manifests() {
     let web = deployment("          image: registry.tide.net/tide:1");
     let scaler = "apiVersion: autoscaling/v2beta2\nkind: HorizontalPodAutoscaler\nmetadata: {name: ebb}\n\
                   spec: {maxReplicas: 4, scaleTargetRef: {apiVersion: apps/v1, kind: Deployment, name: ebb}}\n";
-    for (file, applicability) in [("k8s/scaler.yaml", "unsafe"), ("other/scaler.yaml", "safe")] {
+    for (file, applicability) in [("k8s/scaler.yaml", None), ("other/scaler.yaml", Some("safe"))] {
         let files = [("k8s/web.yaml", web.as_str()), ("k8s/service.yaml", SERVICE), (file, scaler)];
-        assert_eq!(first_finding("missing-prestop-delay", &files)["fix"]["applicability"], applicability);
+        assert_eq!(first_finding("missing-prestop-delay", &files)["fix"]["applicability"].as_str(), applicability);
         assert!(first_finding("kind-not-served", &files)["help"].as_str().unwrap().ends_with("`--kubernetes-version`"));
     }
 }
@@ -1032,6 +1032,20 @@ fn an_overlay_that_deletes_a_workload_has_nothing_against_its_fix() {
 }
 
 #[test]
+fn no_budget_is_added_beside_one_in_a_script() {
+    let web = deployment("          image: registry.tide.net/tide:1");
+    for (label, is_added) in [("tide", false), ("ebb", true)] {
+        let script = format!(
+            "kubectl apply -f - <<END\napiVersion: policy/v1\nkind: PodDisruptionBudget\nmetadata: {{name: one}}\n\
+             spec: {{minAvailable: 1, selector: {{matchLabels: {{app: {label}}}}}}}\nEND\n"
+        );
+        let folder = project(&[("web.yaml", &web), ("service.yaml", SERVICE), ("scripts/setup.sh", &script)]);
+        let (_, diff, said) = run(&folder, &["--diff", "--unsafe-fixes", "--select", "missing-pdb"]);
+        assert_eq!((diff.contains("PodDisruptionBudget"), said.contains("setup.sh")), (is_added, !is_added));
+    }
+}
+
+#[test]
 fn no_budget_is_added_that_argo_may_not_apply() {
     let web = deployment("          image: registry.tide.net/tide:1");
     for (group, is_added) in [("apps", false), ("*", true)] {
@@ -1049,6 +1063,8 @@ fn no_budget_is_added_that_argo_may_not_apply() {
 fn nobody_misses_a_budget_in_a_cluster_of_one_node() {
     let web = deployment("          image: registry.tide.net/tide:1");
     let order = "apiVersion: kustomize.toolkit.fluxcd.io/v1\nkind: Kustomization\nmetadata: {name: all}\nspec: {path: ./apps}\n";
+    let stray = "apiVersion: policy/v1\nkind: PodDisruptionBudget\nmetadata: {name: tide}\n\
+                 spec: {maxUnavailable: 1, selector: {matchLabels: {app: tied}}}\n";
     for (order, opening, severity) in [
         (order, "# Tide\n\nA single-node [k3s](https://k3s.io) cluster.\n", "info"),
         (order, "All runs on a single K3s node.\n", "info"),
@@ -1060,6 +1076,8 @@ fn nobody_misses_a_budget_in_a_cluster_of_one_node() {
         let files =
             [("apps/web.yaml", &*web), ("apps/service.yaml", SERVICE), ("all.yaml", order), ("README.md", opening)];
         assert_eq!(first_finding("missing-pdb", &files)["severity"], severity, "{opening}");
+        let idle = first_finding("pdb-selects-nothing", &[&files[..], &[("apps/budget.yaml", stray)]].concat());
+        assert_eq!(idle["fix"].is_null(), severity == "info", "{opening}");
     }
 }
 

@@ -117,8 +117,8 @@ fn the_download_of_a_release_gets_no_fix() {
 #[test]
 fn the_cluster_of_an_old_ingress_above_may_know_no_sleep() {
     let ingress = "apiVersion: networking.k8s.io/v1beta1\nkind: Ingress\nmetadata: {name: ebb}\nspec: {}\n";
-    for (path, applicability) in [("k8s/ingress.yaml", "unsafe"), ("other/ingress.yaml", "safe")] {
-        assert_eq!(missing_delay("", (path, ingress))["fix"]["applicability"], applicability);
+    for (path, applicability) in [("k8s/ingress.yaml", None), ("other/ingress.yaml", Some("safe"))] {
+        assert_eq!(missing_delay("", (path, ingress))["fix"]["applicability"].as_str(), applicability);
     }
 }
 

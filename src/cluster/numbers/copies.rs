@@ -13,14 +13,16 @@ const NEEDED: &str = "mininsyncreplicas";
 const OF_SIDE_TOPICS: &[&str] = &["balancer", "confluent", "metrics", "streams"];
 
 impl Cluster<'_> {
-    /// Whether the settings of a workload say so.
+    /// Whether something says that the pods of a workload copy their data from one another: a setting, or that they vote.
+    pub(in crate::cluster) fn keeps_copies(&self, workload: WorkloadRef<'_>) -> bool {
+        let settings = self.numbers_told(workload);
+        least(&settings, COPIES) > Some(1) || least(&settings, &[OTHERS]) > Some(0) || self.may_vote(workload)
+    }
+
+    /// Whether the settings of a workload say that none is to spare.
     pub(in crate::cluster) fn spares_no_copy(&self, workload: WorkloadRef<'_>) -> bool {
-        let mut settings = self.numbers_told(workload);
-        settings.retain(|(name, _)| !OF_SIDE_TOPICS.iter().any(|word| name.contains(word)));
-        let told = |ends: &[&str]| {
-            let found = settings.iter().filter(|(name, _)| ends.iter().any(|end| name.ends_with(end)));
-            found.map(|(_, number)| *number).min()
-        };
+        let settings = self.numbers_told(workload);
+        let told = |ends: &[&str]| least(&settings, ends);
         let copies = told(COPIES).into_iter().chain(self.replicas_of(workload).lowest).min();
         told(COPIES) == Some(1)
             || self.is_too_small_for_copies(workload)
@@ -67,4 +69,11 @@ impl Cluster<'_> {
         };
         self.containers(workload).flat_map(of_container).filter_map(read).collect()
     }
+}
+
+/// The smallest of the settings whose names have one of some ends.
+fn least(settings: &[(String, i64)], ends: &[&str]) -> Option<i64> {
+    let counts =
+        |name: &str| ends.iter().any(|end| name.ends_with(end)) && !OF_SIDE_TOPICS.iter().any(|it| name.contains(it));
+    settings.iter().filter(|(name, _)| counts(name)).map(|(_, number)| *number).min()
 }

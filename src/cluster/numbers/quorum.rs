@@ -105,6 +105,13 @@ impl Cluster<'_> {
         variables.find(|it| it.text.is_none() && LISTS.iter().any(|end| it.name.ends_with(end))).map(|it| it.place)
     }
 
+    /// Whether they mount a ConfigMap that is not known here, and that may list them.
+    pub fn may_list_members_in_file(&self, workload: WorkloadRef<'_>) -> bool {
+        let volumes = self.template_of(workload).map_or(&[][..], |template| &template.spec.config_maps);
+        let first = self.containers(workload).next();
+        first.is_some_and(|container| volumes.iter().any(|it| self.config_map(container, &it.config_map).is_none()))
+    }
+
     /// Where a script lists them by a loop, as `zk-$i`: it may count up to a number of its own.
     pub fn loop_over_members(&self, workload: WorkloadRef<'_>) -> Option<Span> {
         let counts =

@@ -21,6 +21,9 @@ const OF_OWN_FILES: &[&str] =
 /// Source: the `README.md` of each in docker-library/docs.
 const WITH_UPLOADS: &[&str] = &["drupal", "joomla", "matomo", "mediawiki", "nextcloud", "odoo", "redmine", "wordpress"];
 
+/// Others that bring their database to their own version when they start.
+const MIGRATING: &[&str] = &["gitea", "gitlab-ce", "gitlab-ee", "keycloak", "metabase"];
+
 /// Commands of Laravel, Prisma and Rails that empty a database.
 const WIPES: &[&str] = &["db:drop", "db:reset", "db:wipe", "migrate reset", "migrate:fresh", "migrate:refresh"];
 
@@ -36,12 +39,28 @@ impl Cluster<'_> {
         repair.changes.iter().filter_map(|change| self.updated_by(change)).find_map(|workload| {
             if self.has_costly_update(workload) {
                 Some("it replaces the pod, and that may cost data")
+            } else if self.upgrades_at_restart(workload) {
+                Some("it replaces the pods, and the newest image may change their data for good: name a version first")
             } else if self.starts_sealed(workload) {
                 Some("it replaces the pods, and somebody has to unseal each new one")
             } else {
                 self.is_lone_member(workload)
                     .then_some("it replaces the only pod of a member: apply that to one StatefulSet at a time")
             }
+        })
+    }
+
+    /// Whether a new pod pulls whatever is the newest version of a known database, or of a program that migrates its own.
+    /// Source: <https://kubernetes.io/docs/concepts/containers/images/#imagepullpolicy-defaulting>
+    fn upgrades_at_restart(&self, workload: WorkloadRef<'_>) -> bool {
+        let store = self.store_of(workload).filter(|store| !store.expendable).map(|store| store.container.index);
+        self.containers(workload).any(|container| {
+            let Some(image) = container.image().filter(|it| !it.contains('@')).map(Image::parse) else { return false };
+            matches!(image.tag, None | Some("latest"))
+                && container.pull_policy.known().is_none_or(|policy| policy == "Always")
+                && (store == Some(container.index)
+                    || WITH_UPLOADS.contains(&image.name)
+                    || MIGRATING.contains(&image.name))
         })
     }
 

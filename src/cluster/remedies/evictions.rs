@@ -141,9 +141,13 @@ impl Cluster<'_> {
 
     /// Whether the data of a pod may be missing while it moves, though others run beside it.
     fn may_have_only_copy(&self, workload: WorkloadRef<'_>) -> bool {
-        self.keeps_data(workload)
-            && (self.spares_no_copy(workload)
-                || self.fewest_in_use(workload) == Some(1) && !self.has_running_peer(workload))
+        // Of two members a write mostly needs both, or one is the primary for good.
+        let is_untried = || match self.fewest_in_use(workload) {
+            Some(1) => true,
+            _ if self.store_of(workload).is_some_and(|store| store.expendable) => false,
+            pods => pods == Some(2) || !self.keeps_copies(workload),
+        };
+        self.keeps_data(workload) && (self.spares_no_copy(workload) || is_untried() && !self.has_running_peer(workload))
     }
 
     /// Whether a budget guards the only pod of a webhook, without which the next one cannot start.
@@ -216,7 +220,8 @@ impl Cluster<'_> {
         if let Some(advice) = self.held_by_any_budget(workload) {
             return (advice, None);
         }
-        let apart = self.step_for_strangers(workload).map(|how| format!("but select the pods {how}"));
+        let apart = self.step_for_neighbours(workload).or_else(|| self.step_for_strangers(workload));
+        let apart = apart.map(|how| format!("but select the pods {how}"));
         let (step, repair) = self.minding_waits([workload], with_step((step, repair), apart));
         if !self.would_block_pods_of(budget, workload) {
             return match self.step_for_placeholder(budget, [workload]) {

@@ -372,15 +372,15 @@ impl Cluster<'_> {
             || self.may_shun_old_pods(workload)
             || self.competes_for_nodes(workload)
             || self.counts_closed_domains(workload)
+            // A tainted node counts with none, so that no other one takes a second pod.
+            || self.constraints_over_drained_nodes(workload).next().is_some()
     }
 
     /// Whether one pod takes so much memory or so many cores that a node may have no room for another, or is the only one on
     /// nodes that are called after it, and so are as large as it needs.
     fn may_fill_its_node(&self, workload: WorkloadRef<'_>) -> bool {
-        /// 16 GiB, in thousandths of a byte.
-        const MUCH: i64 = (16 << 30) * 1000;
-        /// 16 cores.
-        const MANY: i64 = 16_000;
+        // Several pods may be one on each node. Half of a usual one is 2 cores, or 8 GiB.
+        let (cores, gibibytes): (i64, i64) = if self.may_be_one_pod(workload) { (16, 16) } else { (2, 8) };
         let has_own_nodes = || {
             let mut pools = self.template_of(workload).into_iter().flat_map(|it| it.spec.node_values());
             let is_called_so = |pool: &String| format!("{}-", workload.object.name()).starts_with(&format!("{pool}-"));
@@ -388,8 +388,8 @@ impl Cluster<'_> {
         };
         let mut requests = self.containers(workload).flat_map(|container| &container.container.requests);
         requests.any(|request| match &*request.resource {
-            "cpu" => request.thousandths >= MANY,
-            "memory" => request.thousandths >= MUCH || has_own_nodes(),
+            "cpu" => request.thousandths >= cores * 1000,
+            "memory" => request.thousandths >= (gibibytes << 30) * 1000 || has_own_nodes(),
             // A node sets aside as many as its pods need.
             other => other.starts_with("hugepages-") && request.thousandths > 0,
         }) || self.containers(workload).any(|it| it.has_unknown_resources) && has_own_nodes()

@@ -7,6 +7,20 @@ use crate::model::{Autoscaler, Body, Object};
 use crate::repair::{Change, Repair, Value};
 use crate::source::Span;
 
+/// Fields with which a program that runs without them may not start.
+const RESTRICTING: &[&str] = &[
+    "capabilities",
+    "drop",
+    "limits",
+    "nodeSelector",
+    "readOnlyRootFilesystem",
+    "resources",
+    "runAsGroup",
+    "runAsNonRoot",
+    "runAsUser",
+    "securityContext",
+];
+
 impl Cluster<'_> {
     /// Adds to the help of a finding about a field that does not count what mending it costs, and leaves that to a person.
     pub fn minding_the_field(&self, mut finding: Finding) -> Finding {
@@ -74,6 +88,9 @@ impl Cluster<'_> {
             }
             Some("livenessProbe" | "startupProbe") => {
                 Some("try the probe first: it has never run, and restarts each pod that fails it")
+            }
+            Some(field) if RESTRICTING.contains(&field) && self.is_unserved_while_stopping(workload) => {
+                Some("see first that it starts with that: its old pod is gone by then")
             }
             _ => None,
         }

@@ -6,7 +6,13 @@ use crate::lint::File;
 use crate::report::Diagnostic;
 
 /// Rules whose warnings take a second node.
-const OF_SEVERAL: &[&str] = &["missing-pdb", "operator-budget-blocks-drain", "rwo-volume-blocks-surge"];
+const OF_SEVERAL: &[&str] = &[
+    "missing-pdb",
+    "operator-budget-blocks-drain",
+    "pdb-ineffective",
+    "pdb-selects-nothing",
+    "rwo-volume-blocks-surge",
+];
 
 /// Makes infos of these, in the repository of a cluster whose documents say that it has one.
 pub(super) fn settle(diagnostics: &mut [Diagnostic], repositories: &Repositories, files: &[Option<&File>]) {

@@ -32,7 +32,7 @@ pub(super) fn settle(cluster: &Cluster, findings: &mut [Found]) {
     for (rule, finding) in findings {
         if finding.repair.as_ref().is_some_and(adds_sleep) && is_applied_with_one(cluster.folder_of_file(finding.span))
         {
-            finding.repair = finding.repair.take().map(|repair| repair.risky_if(true));
+            finding.repair = None;
             finding.help.iter_mut().for_each(|help| help.push_str(NEEDS_NEW_CLUSTER));
         }
         if rule.id == "kind-not-served" && gone.get(&finding.span).is_some_and(|since| *since >= RECENT) {

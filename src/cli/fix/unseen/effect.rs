@@ -9,7 +9,7 @@ use crate::cli::called::is_of_tasks;
 use crate::cli::charts::are_values_for;
 use crate::cli::origins::CHART;
 use crate::cli::paths::name_of;
-use crate::cluster::{Feature, is_kustomization, makes_budgets};
+use crate::cluster::{Feature, is_kustomization, is_script, makes_budgets};
 use crate::compose::helm::Call;
 use crate::model::may_meet_a_fix;
 use crate::policy::Version;
@@ -31,6 +31,8 @@ pub(super) enum Effect {
     Patch(BTreeSet<String>),
     /// It makes budgets in the cluster.
     Budgets,
+    /// It has a budget within something else, for a workload whose name is among these.
+    Budget(BTreeSet<String>),
     /// It keeps Argo CD from applying budgets, and all that comes with one.
     NoBudgets,
     /// It may give a hook to a chart, if these words have its name.
@@ -61,6 +63,10 @@ impl Effect {
             Self::AnyValues => !charts.is_empty(),
             Self::Patch(words) => {
                 diagnostic.object.as_ref().is_some_and(|it| words.contains(&it.kind) && words.contains(&it.name))
+            }
+            Self::Budget(words) => {
+                diagnostic.rule.id == "missing-pdb"
+                    && diagnostic.object.as_ref().is_some_and(|it| words.contains(&it.name))
             }
             Self::Budgets | Self::NoBudgets => diagnostic.rule.id == "missing-pdb" || writes("PodDisruptionBudget"),
         }
@@ -155,6 +161,7 @@ pub(super) fn effects(file: &Path, text: &str, is_rendered: bool) -> Vec<Effect>
         return vec![Effect::NoBudgets];
     }
     let mut effects = if has("kind: Application\n") && has("helm:") { by_application(file, text) } else { Vec::new() };
+    effects.extend(inner_budget(&name, text));
     if !is_rendered && has("--set") {
         effects.extend(commands(text).flat_map(|command| by_command(&command)));
     }
@@ -175,6 +182,14 @@ pub(super) fn effects(file: &Path, text: &str, is_rendered: bool) -> Vec<Effect>
     let by_keys = charts_in(text).filter(|_| !is_of_tasks(&name) || name.starts_with("skaffold"));
     let named = by_fleet.into_iter().chain(by_keys);
     named.filter_map(|chart| by_values(Some(chart), text)).chain(by_reference(text)).chain(effects).collect()
+}
+
+/// A whole budget that is no manifest: in a script, in a task of Ansible, or among the values of a release.
+fn inner_budget(name: &str, text: &str) -> Option<Effect> {
+    let (before, behind) = text.split_once("kind: PodDisruptionBudget")?;
+    let is_inner = is_script(name) || before.ends_with([' ', '{']) && !text.contains("kind: List");
+    let is_meant = !before.rsplit('\n').next()?.contains('#') && behind.contains("selector");
+    (is_inner && is_meant).then(|| Effect::Budget(words(behind).map(str::to_owned).collect()))
 }
 
 /// What the values of a release do to its `chartRef`, which is mostly called after the chart.
