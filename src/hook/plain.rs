@@ -141,7 +141,7 @@ fn substitutes(word: &str) -> bool {
     word.split_once("$(").is_some_and(|(_, inner)| !is_constant_name(inner.split(')').next().unwrap_or(inner).trim()))
 }
 
-/// Whether a word with a blank is the path of one script: `/opt/my app/stop.sh`, but not `/bin/sh scripts/stop.sh`.
+/// Whether a word with a blank is the path of one shell script: `/opt/my app/stop.sh`, but not `/bin/sh scripts/stop.sh`.
 pub(crate) fn is_one_path(word: &str) -> bool {
     let Some((before, behind)) = word.split_once(' ') else { return false };
     let names_program = before.contains("bin/") || is_shell(before) || basename(before).contains('.');

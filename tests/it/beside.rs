@@ -1037,7 +1037,7 @@ fn no_budget_is_added_beside_one_in_a_script() {
     for (label, is_added) in [("tide", false), ("ebb", true)] {
         let script = format!(
             "kubectl apply -f - <<END\napiVersion: policy/v1\nkind: PodDisruptionBudget\nmetadata: {{name: one}}\n\
-             spec: {{minAvailable: 1, selector: {{matchLabels: {{app: {label}}}}}}}\nEND\n"
+             spec: {{minAvailable: 1, selector: {{matchLabels: {{app: {label}}}}}}}\nEND\nkubectl rollout status deploy/tide\n"
         );
         let folder = project(&[("web.yaml", &web), ("service.yaml", SERVICE), ("scripts/setup.sh", &script)]);
         let (_, diff, said) = run(&folder, &["--diff", "--unsafe-fixes", "--select", "missing-pdb"]);

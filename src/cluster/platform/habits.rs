@@ -39,11 +39,13 @@ const OF_HELPERS: &[&str] = &["consume", "health", "horizon", "mailer", "queue",
 impl Cluster<'_> {
     /// Whether all that a hook does is to stop a process by a name that nothing ties to its container's server, so that it may be a helper's.
     pub fn may_stop_helper(&self, container: ContainerRef<'_>, stop: &StopAction) -> bool {
-        const OF_SERVERS: &[&str] = &[".jar", "beam", "caddy", "openresty", "php", "python", "ruby", "server", "uwsgi"];
+        const OF_SERVERS: &[&str] =
+            &[".jar", "beam", "caddy", "openresty", "php", "python", "ruby", "runserver", "uwsgi"];
         let mut words = stop.command.split_whitespace();
         let is_by_name = words.next().is_some_and(|it| it.ends_with("pkill") || it.ends_with("killall"));
         let is_tied = |name: &str| {
             RUNTIMES.iter().chain(OF_SERVERS).any(|known| name.contains(known))
+                || name.split('.').next() == Some("server")
                 || is_there_for(container.container, name)
                 || name.contains(container.name())
                 || container.words().flatten().any(|word| word.contains(name))
@@ -70,7 +72,7 @@ impl Cluster<'_> {
             script.split_once("sh -c ").filter(|(path, _)| !path.contains(' ')).map_or(&*script, |(_, rest)| rest);
         let is_chore = |command: &Vec<&str>| match command.first().and_then(|program| program.rsplit('/').next()) {
             Some("echo") => writes_file(&command.concat()),
-            Some("sleep" | "true") | None => false,
+            Some("exit" | "sleep" | "true") | None => false,
             Some(_) => true,
         };
         commands(hook::without_preamble(script)).filter(is_chore).count()

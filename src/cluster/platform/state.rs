@@ -23,8 +23,8 @@ const PORTS_OF_STORES: &[&str] = &["amqp", "memcached", "mongodb", "mqtt", "mysq
 const SERVERS_OF_DATA: &[&str] =
     &["beanstalkd", "mariadbd", "memcached", "mongod", "mysqld", "postgres", "redis-server", "valkey-server"];
 
-/// Programs with the word by which they run with a store of their own.
-const ALL_IN_ONE: &[(&str, &str)] = &[("prefect", "server"), ("pulsar", "standalone")];
+/// Pairs of words by which Prefect, Pulsar and Temporal run with a store of their own.
+const ALL_IN_ONE: &[(&str, &str)] = &[("prefect", "server"), ("pulsar", "standalone"), ("server", "start-dev")];
 
 /// What is in the names of programs that listen there for others.
 const IN_FRONT: &[&str] = &["proxy", "bouncer", "pool", "pgcat", "odyssey", "envoy", "nginx", "router", "gateway"];
@@ -158,11 +158,11 @@ fn state_in(container: ContainerRef<'_>) -> Option<(Span, &'static str)> {
     let starts_store =
         own.program().and_then(|it| it.rsplit('/').next()).is_some_and(|it| SERVERS_OF_DATA.contains(&it));
     if starts_store
-        || words().any(|word| word == "namenode" || word == "start-dev")
+        || words().any(|word| word == "namenode")
         || words()
             .zip(words().skip(1))
             .any(|(one, next)| ALL_IN_ONE.iter().any(|it| one.ends_with(it.0) && next == it.1))
-        || own.image_name().is_some_and(|name| name.ends_with("-notebook"))
+        || own.named_image().is_some_and(|image| image.contains("jupyter/") && image.contains("-notebook"))
         || flags.any(names_data)
         || own.image_name().is_some_and(is_called_database)
     {

@@ -49,12 +49,22 @@ impl Cluster<'_> {
         if self.has_canary(workload.object, workload.object.name()) {
             return (format!("{help} as Flagger labels those that serve, with `{PRIMARY}` behind the name"), None);
         }
-        let of_jobs = || {
-            let harm = "with them it allows no eviction";
-            self.has_job_maker_near(workload.object).then(|| by_other_label("the jobs and workflows beside it", harm))
+        let selected = workload.body.selector.iter().flat_map(|it| self.neighbours_selected(workload.object, it));
+        // A canary with a narrower selector is advised to get one.
+        let terms = |it: WorkloadRef<'_>| it.body.selector.as_ref().map(|selector| selector.wanted().count());
+        let gets_one =
+            |other: WorkloadRef<'_>| terms(other) > terms(workload) && self.replicas_of(other).lowest > Some(1);
+        let has_own = |other: WorkloadRef<'_>| {
+            other.object.name() != workload.object.name()
+                && (self.budgets_of(other).next().is_some() || gets_one(other))
         };
-        if let Some(step) = self.step_for_neighbours(workload).or_else(of_jobs) {
-            return (format!("{help}, {step}"), None);
+        let other = selected.map(|(other, ..)| other).find(|other| other.is_job() || has_own(*other));
+        let of_jobs =
+            || self.has_job_maker_near(workload.object).then(|| "the jobs and workflows beside it".to_owned());
+        if let Some(whose) = other.map(|it| it.title()).or_else(of_jobs) {
+            let is_twice = other.is_some_and(|it| !it.is_job());
+            let harm = if is_twice { "under two budgets no pod may go" } else { "with them it allows no eviction" };
+            return (format!("{help}, {}", by_other_label(&whose, harm)), None);
         }
         if let Some(step) = self.step_for_strangers(workload) {
             return (format!("{help}, {step}"), None);
@@ -88,20 +98,20 @@ impl Cluster<'_> {
         }
     }
 
-    /// How a budget for a workload keeps off pods nearby that have its labels: those of a Job, or under another budget.
-    pub(super) fn step_for_neighbours(&self, workload: WorkloadRef<'_>) -> Option<String> {
-        let selected = workload.body.selector.iter().flat_map(|it| self.neighbours_selected(workload.object, it));
-        // A canary with a narrower selector is advised to get one.
-        let terms = |it: WorkloadRef<'_>| it.body.selector.as_ref().map(|selector| selector.wanted().count());
-        let gets_one =
-            |other: WorkloadRef<'_>| terms(other) > terms(workload) && self.replicas_of(other).lowest > Some(1);
-        let has_own = |other: WorkloadRef<'_>| {
-            other.object.name() != workload.object.name()
-                && (self.budgets_of(other).next().is_some() || gets_one(other))
+    /// How a budget that is to get the pods of a workload keeps off those of a Job nearby, which it could not count.
+    pub(super) fn step_for_job(&self, budget: Of<'_, Budget>, workload: WorkloadRef<'_>) -> Option<String> {
+        let is_count = matches!(budget.min_available.known(), Some(Amount::Count(_)));
+        if is_count && !self.would_block_pods_of(budget, workload) {
+            return None;
+        }
+        let label = |of: WorkloadRef<'_>, key: &str| self.template_of(of)?.labels.value(key).map(str::to_owned);
+        let is_left_out = |job: WorkloadRef<'_>| {
+            let mut wanted = budget.body.selector.iter().flat_map(Selector::wanted);
+            wanted.any(|(key, _)| label(workload, key).is_some_and(|own| label(job, key) != Some(own)))
         };
-        let other = selected.map(|(other, ..)| other).find(|other| other.is_job() || has_own(*other))?;
-        let harm = if other.is_job() { "with them it allows no eviction" } else { "under two budgets no pod may go" };
-        Some(by_other_label(&other.title(), harm))
+        let selected = workload.body.selector.iter().flat_map(|it| self.neighbours_selected(workload.object, it));
+        let job = selected.map(|(other, ..)| other).find(|other| other.is_job() && !is_left_out(*other))?;
+        Some(by_other_label(&job.title(), "with them it allows no eviction"))
     }
 
     /// A budget that always lets one pod go, and never two; `None` where its pods cannot be counted or replaced, so that a drain

@@ -53,6 +53,9 @@ impl Cluster<'_> {
     /// Whether a new pod pulls whatever is the newest version of a known database, or of a program that migrates its own.
     /// Source: <https://kubernetes.io/docs/concepts/containers/images/#imagepullpolicy-defaulting>
     fn upgrades_at_restart(&self, workload: WorkloadRef<'_>) -> bool {
+        if self.strategy_of(workload) == StrategyKind::OnDelete {
+            return false;
+        }
         let store = self.store_of(workload).filter(|store| !store.expendable).map(|store| store.container.index);
         self.containers(workload).any(|container| {
             let Some(image) = container.image().filter(|it| !it.contains('@')).map(Image::parse) else { return false };

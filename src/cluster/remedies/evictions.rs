@@ -220,7 +220,7 @@ impl Cluster<'_> {
         if let Some(advice) = self.held_by_any_budget(workload) {
             return (advice, None);
         }
-        let apart = self.step_for_neighbours(workload).or_else(|| self.step_for_strangers(workload));
+        let apart = self.step_for_job(budget, workload).or_else(|| self.step_for_strangers(workload));
         let apart = apart.map(|how| format!("but select the pods {how}"));
         let (step, repair) = self.minding_waits([workload], with_step((step, repair), apart));
         if !self.would_block_pods_of(budget, workload) {

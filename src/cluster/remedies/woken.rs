@@ -14,6 +14,7 @@ const RESTRICTING: &[&str] = &[
     "limits",
     "nodeSelector",
     "readOnlyRootFilesystem",
+    "requests",
     "resources",
     "runAsGroup",
     "runAsNonRoot",

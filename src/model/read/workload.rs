@@ -311,8 +311,10 @@ fn replaces_ended(job: &Fields<'_, '_>) -> bool {
 
 /// The first rule that matches decides.
 fn gives_up_when_evicted(job: &Fields<'_, '_>) -> bool {
-    let is_about_eviction =
-        |rule: &Node<'_>| rule.text().contains("DisruptionTarget") && !rule.text().contains("False");
+    let is_about_eviction = |rule: &Node<'_>| {
+        let rule = rule.to_json();
+        rule.contains("DisruptionTarget") && !rule.contains("False")
+    };
     let first = job.get("podFailurePolicy").and_then(|it| it.node.at(&["rules"])?.items().find(is_about_eviction));
     first.and_then(|rule| rule.at(&["action"])?.as_str()).is_some_and(|it| matches!(it, "FailJob" | "FailIndex"))
 }

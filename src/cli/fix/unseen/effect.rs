@@ -14,6 +14,7 @@ use crate::compose::helm::Call;
 use crate::model::may_meet_a_fix;
 use crate::policy::Version;
 use crate::report::Diagnostic;
+use crate::yaml::indentation;
 
 /// The keys by which programs are told which chart to install.
 const OF_CHARTS: &[&str] = &["chart", "chartPath", "chart_ref"];
@@ -186,10 +187,18 @@ pub(super) fn effects(file: &Path, text: &str, is_rendered: bool) -> Vec<Effect>
 
 /// A whole budget that is no manifest: in a script, in a task of Ansible, or among the values of a release.
 fn inner_budget(name: &str, text: &str) -> Option<Effect> {
-    let (before, behind) = text.split_once("kind: PodDisruptionBudget")?;
-    let is_inner = is_script(name) || before.ends_with([' ', '{']) && !text.contains("kind: List");
-    let is_meant = !before.rsplit('\n').next()?.contains('#') && behind.contains("selector");
-    (is_inner && is_meant).then(|| Effect::Budget(words(behind).map(str::to_owned).collect()))
+    const KIND: &str = "kind: PodDisruptionBudget";
+    let budgets = text.match_indices(KIND).filter_map(|(at, _)| {
+        let (before, behind) = text.split_at_checked(at)?;
+        let column = before.rsplit('\n').next().filter(|line| !line.contains('#'))?.len();
+        let is_inside =
+            |line: &&str| indentation(line) >= column && (line.contains(':') || line.trim().starts_with("- "));
+        let own: Vec<&str> = behind.lines().take(1).chain(behind.lines().skip(1).take_while(is_inside)).collect();
+        let is_inner = is_script(name) || column > 0 && !before.contains("kind: List");
+        (is_inner && own.iter().any(|line| line.contains("selector"))).then_some(own)
+    });
+    let named: BTreeSet<String> = budgets.flatten().flat_map(words).map(str::to_owned).collect();
+    (!named.is_empty()).then_some(Effect::Budget(named))
 }
 
 /// What the values of a release do to its `chartRef`, which is mostly called after the chart.
