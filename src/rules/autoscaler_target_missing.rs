@@ -89,6 +89,10 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
                 .help
                 .map(|help| format!("{help}; raise its minimum to {enough} with that, or the budget may block drains"));
             finding.repair = None;
+        } else if pods > Some(1) && autoscaler.minimum() == Some(1) {
+            finding.help =
+                finding.help.map(|help| format!("{help}; raise its minimum to 2 with that, or it may leave one pod"));
+            finding.repair = None;
         }
         if let Some(rival) = meant.and_then(|meant| cluster.rival_over(meant, autoscaler.object)) {
             finding.help = finding

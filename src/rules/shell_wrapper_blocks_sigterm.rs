@@ -82,6 +82,11 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         } else {
             advice
         };
+        let advice = if process.cuts_requests() {
+            format!("{advice}; on SIGTERM it ends open requests at once, so let a preStop hook wait for them")
+        } else {
+            advice
+        };
         let is_kept = cluster.is_kept_for_siblings(&process);
         let delay = cluster.advice_once_told(container);
         let repair = process.hand_over().filter(|_| !cluster.reloads_on_stop(&process));

@@ -1,6 +1,7 @@
 //! How many pods there are: as declared, and at least.
 
 use crate::cluster::platform::data::{WAKING_KEYS, WAKING_KINDS, begins, holds};
+use crate::cluster::relations::missed_target::misgrouped_target;
 use crate::cluster::{Cluster, Distance, Of, WorkloadRef};
 use crate::model::{Autoscaler, AutoscalerKind, Body, Field, Object, WorkloadKind};
 use crate::source::Span;
@@ -61,7 +62,9 @@ impl Cluster<'_> {
             // It has none until somebody scales it, and keeps that number.
             || workload.needs_replicas() && workload.replicas.is_absent();
         let declared = if is_open { None } else { workload.replicas.or(DEFAULT_REPLICAS) };
-        if let Some(autoscaler) = self.autoscalers_of(workload).next() {
+        // Beside one that cannot find the workload, the number that is written holds.
+        let counts = |it: &Of<'_, Autoscaler>| workload.replicas.is_absent() || misgrouped_target(it.body).is_none();
+        if let Some(autoscaler) = self.autoscalers_of(workload).find(counts) {
             return Replicas { lowest: autoscaler.minimum(), declared, floor: Floor::Autoscaler(autoscaler) };
         }
         // Who leaves out the number beside an autoscaler of another maker leaves it to that.

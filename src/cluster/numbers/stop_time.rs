@@ -122,8 +122,17 @@ impl Cluster<'_> {
     /// The grace period that leaves a container enough time after a delay: what its program may take, where that is known.
     pub fn grace_after(&self, container: ContainerRef<'_>, delay: i64) -> i64 {
         let own = self.stop_time(container).filter(|stop| !stop.from_hook);
-        let own = own.map_or(0, |stop| whole_seconds(stop.time).saturating_add(self.margin(&stop)));
+        let own = own.map(|stop| whole_seconds(stop.time).saturating_add(self.margin(&stop)));
+        let own = own.or_else(|| self.usual_stop_time(container)).unwrap_or(0);
         delay.saturating_add(own.max(self.thresholds.recommended_drain))
+    }
+
+    /// What a program needs that is told no time: Sidekiq waits 25 s, and only then puts unfinished jobs back into their queue.
+    /// Source: <https://github.com/sidekiq/sidekiq/wiki/Deployment#overview>
+    pub(in crate::cluster) fn usual_stop_time(&self, container: ContainerRef<'_>) -> Option<i64> {
+        let mut words = container.words().flatten().flat_map(str::split_whitespace);
+        let is_sidekiq = words.any(|word| word.rsplit('/').next() == Some("sidekiq"));
+        (is_sidekiq && self.stop_time(container).is_none()).then_some(25 + MARGIN)
     }
 
     /// The grace period that a container needs for whose hook or program the default is too short.

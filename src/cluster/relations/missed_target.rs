@@ -163,7 +163,7 @@ impl Cluster<'_> {
 
 /// A target whose kind is not in the API group which it names, or means by naming none: the core's, and `apps` for KEDA.
 /// Source: kubernetes `pkg/controller/podautoscaler/horizontal.go`, `reconcileAutoscaler`; keda `ParseGVKR`.
-fn misgrouped_target(autoscaler: &Autoscaler) -> Option<MissedTarget<'_>> {
+pub(in crate::cluster) fn misgrouped_target(autoscaler: &Autoscaler) -> Option<MissedTarget<'_>> {
     let target = autoscaler.target.as_ref()?;
     let is_horizontal = autoscaler.kind == AutoscalerKind::Horizontal;
     let unnamed = if is_horizontal { "" } else { "apps" };

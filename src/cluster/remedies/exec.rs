@@ -10,6 +10,21 @@ const SHELLS: &[&str] = &["ash", "bash", "dash", "sh", "zsh"];
 /// What only a shell can run. Behind `exec` it is looked for as a file, and the container ends.
 const BUILTINS: &[&str] = &["builtin", "command", "eval", "read", "time"];
 
+/// Servers for which SIGTERM is the signal to stop at once.
+const ABRUPT: &[&str] = &[
+    "apache2-foreground",
+    "daphne",
+    "envoy",
+    "haproxy",
+    "httpd",
+    "httpd-foreground",
+    "nginx",
+    "openresty",
+    "php-fpm",
+    "unicorn",
+    "uwsgi",
+];
+
 /// From this grace period on, somebody has chosen it for long work.
 const LONG: i64 = 120;
 
@@ -38,9 +53,11 @@ impl Cluster<'_> {
     /// A repair by which a program stops when it is told to, as far as that is not too early then.
     pub fn let_stop(&self, process: &Process<'_>, repair: Repair) -> Option<Repair> {
         let container = process.container;
-        let lacks_delay =
-            self.advice_once_told(container).is_some() || self.is_exposed(container) && self.stops_too_early(container);
-        // The next fix adds a delay, where one can.
+        // The delay comes first, in a round of its own: its fix may be left out for reasons that only show later.
+        let awaits_delay =
+            (self.is_exposed(container) || self.may_be_exposed(container)) && self.stops_too_early(container);
+        let lacks_delay = self.advice_once_told(container).is_some();
+        // No finding asks for that one yet. The next fix adds it, where one can.
         let gets_delay = || self.add_delay(container, self.thresholds().recommended_delay).is_some();
         // Such a port may lead to any container of the pod.
         let has_open_port = self
@@ -52,7 +69,8 @@ impl Cluster<'_> {
         // So far its work has had all of that time, and many programs take less once they are told.
         let works_long = self.grace_of(container.workload).is_some_and(|grace| grace.seconds >= LONG)
             && self.stop_time(container).is_none();
-        (!self.is_kept_for_siblings(process) && !looks_for_launcher(process) && (!lacks_delay || gets_delay()))
+        let is_too_early = awaits_delay || lacks_delay && !gets_delay();
+        (!self.is_kept_for_siblings(process) && !looks_for_shell(process) && !is_too_early)
             .then(|| repair.risky_if(lacks_delay || has_open_port || is_sidecar || works_long))
     }
 }
@@ -64,6 +82,15 @@ impl Process<'_> {
         self.entry.command.first().is_some_and(|program| program.ends_with("xvfb-run"))
     }
 
+    /// Whether it is a server that ends its open requests on SIGTERM, and nothing says that it gets another signal.
+    pub fn cuts_requests(&self) -> bool {
+        let container = self.container.container;
+        let has_own_signal = container.lifecycle.as_ref().is_some_and(|it| !it.stop_signal.is_absent())
+            || container.parsed_image().and_then(|image| image.stop_signal()).is_some_and(|it| it != "SIGTERM");
+        let mut programs = self.entry.command.iter().take(3).filter_map(|word| word.rsplit('/').next());
+        !has_own_signal && programs.any(|program| ABRUPT.contains(&program))
+    }
+
     /// The shell's script with `exec` before its last command, where that is simple.
     pub fn hand_over(&self) -> Option<Repair> {
         let program = self.entry.command.first().filter(|_| self.entry.shell.is_some() && self.starter.is_none())?;
@@ -73,6 +100,9 @@ impl Process<'_> {
             || self.is_behind_su()
             || self.waits_for_display()
             || self.may_be_function()
+            || self.cuts_requests()
+            // As process 1 it starts itself again by the word that it was called with, and looks for that in no `PATH`.
+            || program == "supercronic"
             || BUILTINS.contains(&program.as_str())
         {
             return None;
@@ -91,15 +121,15 @@ impl Process<'_> {
     }
 }
 
-/// Whether a probe looks among the processes for words that only the shell has: `bundle exec` leaves its place to the program.
-fn looks_for_launcher(process: &Process<'_>) -> bool {
-    let [program, verb, ..] = process.entry.command.as_slice() else { return false };
-    let words = format!("{program} {verb}");
+/// Whether a probe looks among the processes for words that perhaps only the shell has: `bundle exec` leaves its place to the
+/// program, and Celery, Gunicorn, Puma and others give their processes titles of their own.
+fn looks_for_shell(process: &Process<'_>) -> bool {
     let looks = |probe: &Probe| {
         let Some(Action::Exec { command }) = probe.action.as_ref().map(|action| &action.value) else { return false };
-        ["grep", &words].iter().all(|part| command.iter().filter_map(Field::known).any(|text| text.contains(part)))
+        let has = |part: &str| command.iter().filter_map(Field::known).any(|text| text.contains(part));
+        has("grep") && process.entry.command.windows(2).any(|words| has(&words.join(" ")))
     };
-    ["exec", "run"].contains(&verb.as_str()) && process.container.container.probes().any(looks)
+    process.container.container.probes().any(looks)
 }
 
 /// A script whose last command, a program with plain arguments, takes the shell's place.
