@@ -121,13 +121,13 @@ impl Process<'_> {
     }
 }
 
-/// Whether a probe looks among the processes for words that perhaps only the shell has: `bundle exec` leaves its place to the
+/// Whether a probe looks among the processes, perhaps for words that only the shell has: `bundle exec` leaves its place to the
 /// program, and Celery, Gunicorn, Puma and others give their processes titles of their own.
 fn looks_for_shell(process: &Process<'_>) -> bool {
     let looks = |probe: &Probe| {
         let Some(Action::Exec { command }) = probe.action.as_ref().map(|action| &action.value) else { return false };
         let has = |part: &str| command.iter().filter_map(Field::known).any(|text| text.contains(part));
-        has("grep") && process.entry.command.windows(2).any(|words| has(&words.join(" ")))
+        has("pgrep") || has("grep") && (has("ps ") || has("cmdline"))
     };
     process.container.container.probes().any(looks)
 }
