@@ -188,13 +188,16 @@ pub(super) fn effects(file: &Path, text: &str, is_rendered: bool) -> Vec<Effect>
 /// A whole budget that is no manifest: in a script, in a task of Ansible, or among the values of a release.
 fn inner_budget(name: &str, text: &str) -> Option<Effect> {
     const KIND: &str = "kind: PodDisruptionBudget";
+    if !text.contains(KIND) || text.contains("kind: List") {
+        return None;
+    }
     let budgets = text.match_indices(KIND).filter_map(|(at, _)| {
         let (before, behind) = text.split_at_checked(at)?;
         let column = before.rsplit('\n').next().filter(|line| !line.contains('#'))?.len();
         let is_inside =
             |line: &&str| indentation(line) >= column && (line.contains(':') || line.trim().starts_with("- "));
         let own: Vec<&str> = behind.lines().take(1).chain(behind.lines().skip(1).take_while(is_inside)).collect();
-        let is_inner = is_script(name) || column > 0 && !before.contains("kind: List");
+        let is_inner = is_script(name) || column > 0;
         (is_inner && own.iter().any(|line| line.contains("selector"))).then_some(own)
     });
     let named: BTreeSet<String> = budgets.flatten().flat_map(words).map(str::to_owned).collect();
