@@ -1,10 +1,11 @@
 //! What a chart can add when its user asks for it: fields and objects behind a condition, with the key that decides.
 
 use std::cell::LazyCell;
+use std::collections::BTreeSet;
 
 use super::expression::values_in;
 use super::keys::{self, At};
-use super::place::{Chart, action_place};
+use super::place::{Chart, TemplateFile, action_place};
 use super::scope::Templates;
 use super::template::Kind;
 use crate::compose::Offer;
@@ -48,8 +49,9 @@ pub(super) fn offers(chart: &Chart<'_>, templates: &Templates<'_>) -> Vec<Offer>
         (value.trim_end_matches('%').parse::<u32>().ok()? > harmless)
             .then(|| format!(", if `{name}: {value}` leaves a pod to spare"))
     };
+    let libraries = libraries(chart);
     let offer = |Conditional { adds, template, at, condition, path }: Conditional<'_>| {
-        let file = chart.templates.get(template)?;
+        let file = chart.templates.get(template).filter(|file| !libraries.contains(file.below.as_slice()))?;
         let (name, set) = keys::find_whole(&file.below, &path, &files);
         let place = set.or_else(|| action_place(chart, templates, template, condition))?;
         let how = if set.is_some() { "adds it" } else { "in the values adds it" };
@@ -87,6 +89,14 @@ pub(super) fn offers(chart: &Chart<'_>, templates: &Templates<'_>) -> Vec<Offer>
         })
     };
     conditional(templates, MISSED).into_iter().filter_map(offer).collect()
+}
+
+/// The dependencies that have nothing but definitions. These read the values that their caller hands them, not their own.
+fn libraries<'c>(chart: &'c Chart<'_>) -> BTreeSet<&'c [String]> {
+    let is_partial = |file: &&TemplateFile<'_>| file.path.rsplit('/').next().is_some_and(|name| name.starts_with('_'));
+    let (partials, others): (Vec<_>, Vec<_>) = chart.templates.iter().partition(is_partial);
+    let printing: BTreeSet<&[String]> = others.iter().map(|file| file.below.as_slice()).collect();
+    partials.iter().map(|file| file.below.as_slice()).filter(|it| !it.is_empty() && !printing.contains(it)).collect()
 }
 
 /// A template from an offset up to the next action that opens or ends a branch.
@@ -173,7 +183,7 @@ pub(super) fn below_values(path: &[super::scope::Step]) -> Option<Vec<At>> {
 
 #[cfg(test)]
 mod tests {
-    use super::super::place::{TemplateFile, ValuesFile};
+    use super::super::place::ValuesFile;
     use super::super::template::pieces;
     use super::*;
     use crate::source::SourceId;
@@ -199,6 +209,16 @@ mod tests {
             [("PodDisruptionBudget", "`pdb.enabled` adds it"), ("lifecycle", "`hooks` in the values adds it")]
         );
         assert_eq!((offers[0].place.source, offers[1].place.source), (SourceId(1), SourceId(0)));
+    }
+
+    #[test]
+    fn a_library_names_no_key_of_its_own() {
+        let text = "{{ with .Values.hooks }}\n  lifecycle: {{ toYaml . }}\n{{ end }}";
+        for (path, offered) in [("charts/lib/templates/_pod.tpl", 0), ("charts/lib/templates/pod.yaml", 1)] {
+            let file = TemplateFile { source: Some(SourceId(0)), path: path.into(), text, below: vec!["lib".into()] };
+            let chart = Chart { templates: vec![file], ..Chart::default() };
+            assert_eq!(offers(&chart, &Templates::new(vec![(text, pieces(text).unwrap())])).len(), offered);
+        }
     }
 
     #[test]

@@ -155,7 +155,10 @@ pub(super) fn cut_off(document: &str) -> Option<usize> {
         let behind = rest.lines().next().unwrap_or("");
         (behind.trim().is_empty() || behind.trim_start_matches(' ').starts_with('#')) && is_meant_as_manifest(rest)
     })?;
-    Some(at + 1)
+    // What stands in a definition or a comment of a template is not printed there.
+    let mut actions = document.get(..at)?.split("{{").skip(1).map(|action| action.trim_start_matches(['-', ' ']));
+    let is_aside = actions.any(|it| it.starts_with("define ") || it.starts_with("/*") && !it.contains("*/"));
+    (!is_aside).then_some(at + 1)
 }
 
 /// The first key of a manifest, if that is indented further than a later one: for kubectl the document ends before this.
