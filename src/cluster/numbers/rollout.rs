@@ -137,8 +137,17 @@ impl Cluster<'_> {
 
     /// Whether an update would stop several pods at once with it there, and more than it does.
     pub fn stops_more_with(&self, workload: WorkloadRef<'_>, setting: &Misplaced) -> bool {
+        // Where nobody knows how many pods there are, only the amount tells.
+        let is_above_default = || match &setting.amounts {
+            Some([_, Some(Amount::Count(pods))]) => *pods > 1,
+            Some([_, Some(Amount::Percent(share))]) => match (workload.kind, DEFAULT_PERCENT) {
+                (WorkloadKind::Deployment, Amount::Percent(usual)) => *share > usual,
+                _ => *share > 0,
+            },
+            _ => false,
+        };
         let both = self.before_and_after_moving(workload, setting);
-        both.is_some_and(|(now, then)| then.unavailable > now.unavailable.max(1))
+        both.map_or_else(is_above_default, |(now, then)| then.unavailable > now.unavailable.max(1))
     }
 
     fn before_and_after_moving(

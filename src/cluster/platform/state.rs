@@ -23,8 +23,9 @@ const PORTS_OF_STORES: &[&str] = &["amqp", "memcached", "mongodb", "mqtt", "mysq
 const SERVERS_OF_DATA: &[&str] =
     &["beanstalkd", "mariadbd", "memcached", "mongod", "mysqld", "postgres", "redis-server", "valkey-server"];
 
-/// Pairs of words by which Prefect, Pulsar and Temporal run with a store of their own.
-const ALL_IN_ONE: &[(&str, &str)] = &[("prefect", "server"), ("pulsar", "standalone"), ("server", "start-dev")];
+/// Pairs of words by which Keycloak, Prefect, Pulsar and Temporal run with a store of their own.
+const ALL_IN_ONE: &[(&str, &str)] =
+    &[("kc.sh", "start-dev"), ("prefect", "server"), ("pulsar", "standalone"), ("server", "start-dev")];
 
 /// What is in the names of programs that listen there for others.
 const IN_FRONT: &[&str] = &["proxy", "bouncer", "pool", "pgcat", "odyssey", "envoy", "nginx", "router", "gateway"];
@@ -159,6 +160,7 @@ fn state_in(container: ContainerRef<'_>) -> Option<(Span, &'static str)> {
         own.program().and_then(|it| it.rsplit('/').next()).is_some_and(|it| SERVERS_OF_DATA.contains(&it));
     if starts_store
         || words().any(|word| word == "namenode")
+        || words().next() == Some("start-dev")
         || words()
             .zip(words().skip(1))
             .any(|(one, next)| ALL_IN_ONE.iter().any(|it| one.ends_with(it.0) && next == it.1))

@@ -379,9 +379,15 @@ impl Cluster<'_> {
     /// Whether one pod takes so much memory or so many cores that a node may have no room for another, or is the only one on
     /// nodes that are called after it, and so are as large as it needs.
     fn may_fill_its_node(&self, workload: WorkloadRef<'_>) -> bool {
-        // Several pods may be one on each node. Half of a usual one is 2 cores, or 8 GiB.
+        // Several pods may be one on each node. Half of a usual one is 2 cores, or 8 GiB; a DaemonSet has to fit the smallest.
         let is_alone = self.may_be_one_pod(workload) || self.replicas_of(workload).lowest == Some(1);
-        let (cores, gibibytes): (i64, i64) = if is_alone { (16, 16) } else { (2, 8) };
+        let (cores, gibibytes): (i64, i64) = if is_alone {
+            (16, 16)
+        } else if workload.is_per_node() {
+            (1, 4)
+        } else {
+            (2, 8)
+        };
         let has_own_nodes = || {
             let mut pools = self.template_of(workload).into_iter().flat_map(|it| it.spec.node_values());
             let is_called_so = |pool: &String| format!("{}-", workload.object.name()).starts_with(&format!("{pool}-"));

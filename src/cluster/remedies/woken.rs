@@ -7,13 +7,14 @@ use crate::model::{Autoscaler, Body, Object};
 use crate::repair::{Change, Repair, Value};
 use crate::source::Span;
 
-/// Fields with which a program that runs without them may not start.
+/// Fields with which a program that runs without them may not start, or never be Ready.
 const RESTRICTING: &[&str] = &[
     "capabilities",
     "drop",
     "limits",
     "nodeSelector",
     "readOnlyRootFilesystem",
+    "readinessProbe",
     "requests",
     "resources",
     "runAsGroup",
@@ -137,7 +138,21 @@ impl Cluster<'_> {
         if let Some(harm) = self.harm_once_served(whole) {
             (finding.help, finding.repair) = (finding.help.map(|help| format!("{help}; {harm}")), None);
         }
-        let pods = self.workload_of_autoscaler(autoscaler).map(|it| self.replicas_of(it).declared.unwrap_or(i64::MAX));
+        let workload = self.workload_of_autoscaler(autoscaler);
+        let pods = workload.map(|it| self.replicas_of(it).declared.unwrap_or(i64::MAX));
+        let least = match finding.repair.as_ref().map(|it| it.changes.as_slice()) {
+            Some([Change::Set { value: Value::Int(least), .. }])
+                if autoscaler.min.place().is_some_and(|at| at.contains(finding.span)) =>
+            {
+                Some(*least)
+            }
+            _ => autoscaler.minimum(),
+        };
+        let enough = workload.and_then(|it| self.fewest_for_budgets(it)).unwrap_or(0).max(2);
+        if finding.repair.is_some() && pods >= Some(enough) && least.is_some_and(|least| least < enough) {
+            let step = format!("raise its minimum to {enough} with that, or it may leave too few pods for a drain");
+            (finding.help, finding.repair) = (finding.help.map(|help| format!("{help}; {step}")), None);
+        }
         let may_take_pods = autoscaler.max.known().is_none() && pods > Some(1);
         finding.repair = finding.repair.map(|repair| repair.risky_if(may_take_pods));
         finding
