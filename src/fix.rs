@@ -19,9 +19,10 @@ mod trial;
 
 pub use crate::repair::{Change, Repair, Target, Value};
 pub use apply::{Round, round};
-pub use rounds::{FixedFile, Outcome, in_rounds};
 #[cfg(feature = "cli")]
-pub(crate) use rounds::{repeat, reveals};
+pub(crate) use rounds::repeat;
+pub(crate) use rounds::reveals;
+pub use rounds::{FixedFile, Outcome, in_rounds};
 #[cfg(feature = "cli")]
 pub(crate) use trial::{needs_trial, wakes_a_hook, withdraw};
 
