@@ -8,6 +8,7 @@ pub(super) mod budgets;
 mod cni;
 pub(super) mod data;
 pub(super) mod deaf;
+pub(super) mod duration;
 pub(super) mod evict;
 pub(super) mod features;
 pub(super) mod flagger;

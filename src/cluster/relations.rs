@@ -65,10 +65,8 @@ pub(super) struct Relations {
     kustomizations: Links,
     /// Custom resources.
     pub(super) custom: Vec<u32>,
-    /// Those of them that scale pods, and workloads that do.
-    pub(super) scalers: Vec<u32>,
-    /// The same by the name of the workload that each is for, as far as its own name tells.
-    pub(super) scalers_by_target: foldhash::HashMap<String, Vec<u32>>,
+    /// Those of them that scale pods, and workloads that do, by their own names or that of their target.
+    pub(super) scalers: BTreeSet<(String, u32)>,
     /// Objects that are only known by their kind and perhaps their name: templates that nobody has rendered.
     pub(super) unread: Vec<u32>,
     pub(super) taken_over: Ids,

@@ -5,7 +5,7 @@
 
 use super::expand::is_constant_name;
 use super::script::{Command, Item, Piece};
-use super::wrappers::{basename, is_shell, without_version};
+use super::wrappers::{basename, is_shell, is_shell_script, without_version};
 use super::{Ineffective, shell};
 
 /// Programs whose arguments are a language of their own.
@@ -76,7 +76,7 @@ pub(super) fn mistake(command: &[&str]) -> Option<Ineffective> {
         let joined = matches!(basename(program), "sleep" | "nginx" | "kill" | "pkill")
             && (["&&", ";", "|", "`"].iter().any(|operator| word.contains(operator)) || substitutes(word));
         // A script that reads no arguments runs as it would, but for where its output goes.
-        let is_lost = word.contains('>') && program.rsplit('.').next() == Some("sh");
+        let is_lost = word.contains('>') && is_shell_script(program);
         if joined || OPERATORS.contains(word) && !is_lost {
             return Some(Ineffective::ShellSyntaxWithoutShell { word: (*word).to_owned() });
         }
@@ -151,7 +151,7 @@ pub(crate) fn is_one_path(word: &str) -> bool {
         && !names_program
         && word.chars().all(|it| it.is_alphanumeric() || " /._-".contains(it))
         && behind.split(' ').all(|part| part.starts_with(char::is_alphanumeric))
-        && behind.rsplit(' ').next().is_some_and(|last| last.contains('/') && last.rsplit('.').next() == Some("sh"))
+        && behind.rsplit(' ').next().is_some_and(|last| last.contains('/') && is_shell_script(last))
 }
 
 /// `C:\Program Files\app.exe`

@@ -6,7 +6,7 @@ use super::effect::{Effect, Status};
 use super::machine::{Dialect, Job, Machine, Value};
 use super::shell::Mistake;
 use super::time::{Operand, operand};
-use super::wrappers::{basename, interpreter, is_shell, shell_call, wrapped};
+use super::wrappers::{basename, interpreter, is_shell, is_shell_script, shell_call, wrapped};
 use super::{Bounds, Ineffective, interpreters, quick, shell, stops};
 
 /// Wrappers and shells inside each other.
@@ -309,7 +309,7 @@ fn is_split(script: &str, rest: &[Value]) -> bool {
         matches!(rest, [only] if matches!(basename(&only.text), "--" | "-" | "_" | "sh" | "bash" | "ash"));
     let is_command = matches!(rest, [_, _, ..]) || rest.iter().any(|word| word.text.contains(' '));
     let goes_on = is_command && (script.trim_end().ends_with(';') || script.trim_end().ends_with("&&"));
-    let is_whole = script.trim().rsplit('.').next() == Some("sh") && only_redirects(rest);
+    let is_whole = is_shell_script(script.trim()) && only_redirects(rest);
     !rest.is_empty()
         && !names_itself
         && !uses_them
@@ -322,7 +322,8 @@ fn only_redirects(words: &[Value]) -> bool {
     let text = words.iter().map(|word| word.text.as_str()).collect::<Vec<_>>().join(" ");
     let text = text.trim().trim_end_matches("|| true");
     let mut before = "";
-    text.split_whitespace().all(|word| std::mem::replace(&mut before, word).ends_with('>') || word.contains('>'))
+    let redirects = |word: &str| word.trim_start_matches(['1', '2', '&']).starts_with('>');
+    text.split_whitespace().all(|word| std::mem::replace(&mut before, word).ends_with('>') || redirects(word))
 }
 
 fn sleep(operands: &[Value]) -> Effect {

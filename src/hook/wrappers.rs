@@ -98,6 +98,11 @@ pub(crate) fn is_shell(path: &str) -> bool {
     matches!(basename(path), "sh" | "ash" | "dash" | "bash" | "ksh" | "mksh" | "zsh" | "rbash")
 }
 
+/// Whether a file is called as a script for one.
+pub(super) fn is_shell_script(path: &str) -> bool {
+    path.rsplit_once('.').is_some_and(|(_, ending)| ending == "sh")
+}
+
 /// The shell that the first line of a script names, and whether it has `-e`.
 pub(super) fn interpreter(text: &str) -> Option<(&str, bool)> {
     let mut words = text.strip_prefix("#!")?.lines().next()?.split_whitespace();

@@ -719,3 +719,28 @@ fn no_fix_meets_what_a_switch_would_print() {
         }
     }
 }
+
+#[test]
+fn no_field_is_written_beside_values_that_a_definition_prints() {
+    for (body, is_fixed) in
+        [("priorityClassName: {{ toYaml .Values.more }}", true), ("{{ toYaml .Values.more }}", false)]
+    {
+        let Some((project, write)) = begin_chart("") else { return };
+        write("templates/_helpers.tpl", &format!("{{{{- define \"more\" -}}}}\n{body}\n{{{{- end }}}}\n"));
+        let more = "      {{- if .Values.more }}\n      {{- include \"more\" . | nindent 6 }}\n      {{- end }}\n      containers:";
+        let web = web_with("lifecycle: {preStop: {sleep: {seconds: 30}}}");
+        write("templates/web.yaml", &web.replace("      containers:", more));
+        assert_eq!(!diff(project.path(), "prestop-exceeds-grace-period").is_empty(), is_fixed, "{body}");
+    }
+}
+
+#[test]
+fn a_switch_for_the_network_of_the_node_keeps_no_fix_that_lets_old_pods_go_first() {
+    let Some((project, write)) = begin_chart("") else { return };
+    let quota = "---\napiVersion: v1\nkind: ResourceQuota\nmetadata: {name: all}\nspec: {hard: {pods: 20}}\n";
+    let strategy = "replicas: 3\n  strategy:\n    rollingUpdate:\n      maxSurge: 2\n      maxUnavailable: 3";
+    let web = web_with("").replace("      containers:", "      hostNetwork: {{ .Values.host }}\n      containers:");
+    write("values.yaml", "host: false\n");
+    write("templates/web.yaml", &(web.replace("replicas: 3", strategy) + quota));
+    assert!(diff(project.path(), "rollout-drops-all-pods").contains("+      maxSurge: 0"));
+}

@@ -249,8 +249,9 @@ impl Workshop<'_> {
             }
             let Some(diagnostic) = diagnostics.get(number) else { continue };
             let wants = task.steps.iter().filter_map(|step| steps.get(*step)).flat_map(|step| &step.wants);
-            if edits.iter().any(|edit| self.harms_untried(edit, diagnostic, &before))
-                || self.locks_out(wants.flat_map(|(_, wants)| wants), &before)
+            let wants: Vec<_> = wants.flat_map(|(_, wants)| wants).collect();
+            if edits.iter().any(|edit| self.harms_untried(edit, &wants, diagnostic, &before))
+                || self.locks_out(&wants, &before)
             {
                 continue;
             }

@@ -10,9 +10,9 @@ use serde::Deserialize;
 
 use self::trap::traps_with_delay;
 use crate::cluster::platform::data::{matches, rows};
+use crate::cluster::platform::duration::{any_duration, go_duration};
 use crate::cluster::platform::habits::ends_gently_by;
 use crate::cluster::platform::image::is_gateway_proxy;
-use crate::cluster::platform::mesh::go_duration;
 use crate::cluster::platform::mounted::Variable;
 use crate::cluster::{Cluster, ContainerRef, is_script};
 use crate::hook::AfterStop;
@@ -207,12 +207,7 @@ fn sets_delay(path: &str, text: &str, least: Duration) -> bool {
 
 /// Whether a text is a time of some length at least. A number alone has the unit.
 fn lasts(time: &str, unit: &str, least: Duration) -> bool {
-    let time = time.trim_matches([' ', '\t', ':', '=', '"', '\'']).to_ascii_lowercase();
-    let time = match *time.split(':').collect::<Vec<_>>() {
-        [hours, minutes, seconds] => format!("{hours}h{minutes}m{seconds}s"),
-        _ => time.trim_start_matches("pt").to_owned(),
-    };
-    go_duration(&time).or_else(|| go_duration(&format!("{time}{unit}"))).is_some_and(|time| time >= least)
+    any_duration(time.trim_matches([' ', '\t', ':', '=']), unit).is_some_and(|time| time >= least)
 }
 
 /// `0`, `0s`, `0m0s`

@@ -68,16 +68,11 @@ impl Cluster<'_> {
             return Replicas { lowest: autoscaler.minimum(), declared, floor: Floor::Autoscaler(autoscaler) };
         }
         // Who leaves out the number beside an autoscaler of another maker leaves it to that.
-        let mut scalers = self.relations.scalers.iter().filter_map(|&id| self.object(id));
-        let scales_it = |it: &Object| {
-            let name = workload.object.name();
-            scaled_by_nodes(it).map_or_else(|| it.name().starts_with(name), |target| target == name)
-                && self.are_side_by_side(it, workload.object)
-        };
+        let is_scaled = || self.other_scalers_of(workload).next().is_some();
         // Source: <https://werf.io/docs/v2/reference/deploy_annotations.html>, <https://github.com/banzaicloud/hpa-operator>
         let mut annotations = workload.object.metadata.annotations.entries.iter();
         let has_number = |key: &str| key == "werf.io/replicas-on-creation" || key.ends_with("/minReplicas");
-        if workload.replicas.is_absent() && (scalers.any(scales_it) || annotations.any(|it| has_number(&it.key))) {
+        if workload.replicas.is_absent() && (is_scaled() || annotations.any(|it| has_number(&it.key))) {
             return unknown;
         }
         if declared == Some(DEFAULT_REPLICAS) && (self.may_be_scaled_later(workload) || self.has_own_scaler(workload)) {
@@ -93,8 +88,18 @@ impl Cluster<'_> {
 
     /// Whether an autoscaler of another maker is called after a workload and no other: it begins with the one pod that is written.
     fn has_own_scaler(&self, workload: WorkloadRef<'_>) -> bool {
-        let scalers = self.relations.scalers_by_target.get(workload.object.name()).into_iter().flatten();
-        scalers.filter_map(|&id| self.object(id)).any(|it| self.are_side_by_side(it, workload.object))
+        const ENDS: &[&str] = &["", "-ahpa", "-autoscaler", "-dpa", "-hpa", "-mpa", "-scaler", "-wpa"];
+        self.other_scalers_of(workload).any(|end| ENDS.contains(&end))
+    }
+
+    /// The autoscalers of other makers whose names begin with that of a workload beside them: how each goes on.
+    fn other_scalers_of<'c>(&'c self, workload: WorkloadRef<'c>) -> impl Iterator<Item = &'c str> {
+        let name = workload.object.name();
+        let named = self.relations.scalers.range((name.to_owned(), 0)..);
+        named.map_while(move |(own, id)| Some((own.strip_prefix(name)?, *id))).filter_map(move |(end, id)| {
+            let scaler = self.object(id).filter(|it| end.is_empty() || scaled_by_nodes(it).is_none())?;
+            self.are_side_by_side(scaler, workload.object).then_some(end)
+        })
     }
 
     /// How many pods a workload always has; `None` where an autoscaler decides, or that is not known.

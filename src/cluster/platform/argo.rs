@@ -1,7 +1,7 @@
 //! What the controller of Argo Rollouts refuses in a Rollout, which it then leaves as it is.
 //! Source: argo-rollouts `pkg/apis/rollouts/validation/validation.go`.
 
-use super::mesh::go_duration;
+use super::duration::go_duration;
 use super::refusal::{StrategyRefusal, deadline, is_zero};
 use crate::cluster::{Cluster, WorkloadRef};
 use crate::model::{BlueGreen, Canary, Field, Key, Spanned, Step, Strategy, WorkloadKind, typing_mistakes};

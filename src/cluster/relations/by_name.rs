@@ -50,7 +50,7 @@ impl Relations {
                         }
                     }
                     self.link_workload(objects, names, id, object, workload);
-                    self.scalers.extend(scaled_by_nodes(object).map(|_| id));
+                    self.scalers.extend(scaled_by_nodes(object).map(|target| (target.to_owned(), id)));
                 }
                 Body::Route(route) => {
                     let mut targets = Vec::new();
@@ -77,17 +77,11 @@ impl Relations {
                     if is_custom(object.group()) && !object.group().contains('$') =>
                 {
                     self.custom.push(id);
-                    self.scalers.extend(scales_pods(&object.kind.value).then_some(id));
+                    self.scalers.extend(scales_pods(&object.kind.value).then(|| (object.name().to_owned(), id)));
                 }
                 Body::Other => self.unread.push(id),
                 _ => {}
             }
-        }
-        for (id, scaler) in self.scalers.iter().filter_map(|&id| Some((id, at(objects, id)?))) {
-            const ENDS: &[&str] = &["-ahpa", "-autoscaler", "-dpa", "-hpa", "-mpa", "-scaler", "-wpa"];
-            let own = || ENDS.iter().find_map(|end| scaler.name().strip_suffix(end)).unwrap_or(scaler.name());
-            let target = scaled_by_nodes(scaler).unwrap_or_else(own);
-            self.scalers_by_target.entry(target.to_owned()).or_default().push(id);
         }
         for links in [
             &mut self.autoscalers,

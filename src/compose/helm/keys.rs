@@ -33,6 +33,11 @@ impl At {
     }
 }
 
+/// What some values have at a path.
+pub(super) fn look<'v>(values: &'v Json, path: &[At]) -> Option<&'v Json> {
+    path.iter().try_fold(values, |value, step| step.within(value))
+}
+
 /// A file of values that a rendering read.
 pub(super) struct File<'v> {
     pub(super) source: SourceId,

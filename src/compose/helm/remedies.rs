@@ -8,7 +8,7 @@ use std::collections::BTreeMap;
 use serde_json::Value as Json;
 
 use super::inserts::Inserter;
-use super::keys::{self, At};
+use super::keys::{self, At, look};
 use super::offers::conditional;
 use super::place::{Chart, Instance, Placer};
 use super::writer::{Printed, Writer};
@@ -337,8 +337,4 @@ impl Author<'_, '_> {
 
 fn is_scalar(json: &Json) -> bool {
     !json.is_array() && !json.is_object()
-}
-
-fn look<'v>(values: &'v Json, path: &[At]) -> Option<&'v Json> {
-    path.iter().try_fold(values, |value, step| step.within(value))
 }

@@ -30,7 +30,7 @@ pub(super) fn meets_unprinted(text: &str, edit: &Edit, all: &[(&str, Vec<Piece>)
     let mut beside: Vec<&str> = before.lines().rev().take_while(is_beside).collect();
     beside.reverse();
     beside.extend(behind.lines().take_while(is_beside));
-    let is_open = prints_any_field(&beside, column);
+    let is_open = prints_any_field(&beside, column, all);
     let included = included_by(&beside.concat(), all);
     let (before, behind) = (without_actions(before), without_actions(behind));
     let is_written = |line: &&str| !line.trim().is_empty() && !line.trim_start().starts_with('#');
@@ -59,13 +59,13 @@ fn may_go_on(text: &str, at: usize) -> bool {
 }
 
 /// Whether values are printed as fields of a mapping with some lines, not as the items of a list in the same column.
-fn prints_any_field(lines: &[&str], column: usize) -> bool {
+fn prints_any_field(lines: &[&str], column: usize, all: &[(&str, Vec<Piece>)]) -> bool {
     let (mut is_in_list, mut is_in_item) = (false, false);
     lines.iter().any(|line| {
         let words = line.trim();
         if words.starts_with("{{") {
             let by = words.rsplit_once("indent ").and_then(|(_, it)| it.split([' ', ')', '}']).next()?.parse().ok());
-            return !is_in_list && by == Some(column) && words.contains("toYaml");
+            return !is_in_list && by == Some(column) && prints_values(words, all);
         }
         if !words.is_empty() && !words.starts_with('#') {
             let is_own = indentation(line) == column;
@@ -74,6 +74,13 @@ fn prints_any_field(lines: &[&str], column: usize) -> bool {
         }
         false
     })
+}
+
+/// Whether an action prints values as they are: by itself, by Bitnami's library, or by a definition without fields of its own.
+fn prints_values(action: &str, all: &[(&str, Vec<Piece>)]) -> bool {
+    let prints = |text: &str| ["toYaml", "tplvalues.", "tpl "].iter().any(|word| text.contains(word));
+    let is_bare = |body: &str| without_actions(body).trim().is_empty();
+    prints(action) || definitions(all).any(|(name, body)| action.contains(name) && prints(body) && is_bare(body))
 }
 
 /// Fields that some kinds of workloads have and others do not.

@@ -246,7 +246,7 @@ impl Writer<'_, '_> {
 
     /// Whether a 0 was made of a value that another program fills in: `int` does so with any text.
     fn is_placeholder(&self, range: &Range<u32>, path: &[(usize, At)]) -> bool {
-        let value = || self.key_path(range, path, "0")?.iter().try_fold(self.values?, |value, step| step.within(value));
+        let value = || keys::look(self.values?, &self.key_path(range, path, "0")?);
         value().and_then(serde_json::Value::as_str).is_some_and(has_placeholder)
     }
 

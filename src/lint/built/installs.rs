@@ -25,34 +25,49 @@ pub(super) fn changer_of<'f>(
 ) -> Option<String> {
     let read = |path: &str| repositories.text_of(&format!("{}/{path}", recipe.top().trim_end_matches('/')));
     let mut first = None;
-    for command in repositories.commands_above(recipe.location()).iter().flat_map(|commands| commands.iter()) {
-        for call in Call::all_in(&command.line).iter().filter(|call| call.deploys_from(&command.file)) {
-            let paths = call.files_for(folder_of(recipe.within_project()), folder_of(&command.file));
-            if paths.is_none() && !call.is_for_any() {
-                continue;
-            }
-            first = first.or(paths.is_some().then(|| command.file.clone()));
-            let paths: Vec<String> = paths.into_iter().flatten().flatten().collect();
-            let changes = |paths: &Vec<&str>| {
-                let texts: Vec<String> = paths.iter().filter_map(|path| read(path)).collect();
-                let may_be_several = |pods: String| pods == VARIABLE || pods.parse::<u32>().is_ok_and(|pods| pods > 1);
-                value_of(keys.pods, call, &texts).is_some_and(may_be_several)
-                    || keys.switch.and_then(|key| value_of(key, call, &texts)).is_some_and(|it| it == "false")
-            };
-            ways(&paths, files).iter().all(changes).then_some(())?;
+    for Install { file, call, paths } in installs(recipe, repositories) {
+        if paths.is_none() && !call.is_for_any() {
+            continue;
         }
+        first = first.or(paths.is_some().then_some(file));
+        let paths: Vec<String> = paths.into_iter().flatten().flatten().collect();
+        let changes = |paths: &Vec<&str>| {
+            let texts: Vec<String> = paths.iter().filter_map(|path| read(path)).collect();
+            let may_be_several = |pods: String| pods == VARIABLE || pods.parse::<u32>().is_ok_and(|pods| pods > 1);
+            value_of(keys.pods, &call, &texts).is_some_and(may_be_several)
+                || keys.switch.and_then(|key| value_of(key, &call, &texts)).is_some_and(|it| it == "false")
+        };
+        ways(&paths, files).iter().all(changes).then_some(())?;
     }
     first
 }
 
 /// Whether one of them installs the chart of a `Chart.yaml` without a file of values, or a key about its pods or its budget.
 pub(super) fn takes_defaults(recipe: &Source, repositories: &Repositories) -> bool {
-    repositories.commands_above(recipe.location()).iter().flat_map(|commands| commands.iter()).any(|command| {
-        Call::all_in(&command.line).iter().filter(|call| call.deploys_from(&command.file)).any(|call| {
-            let paths = call.files_for(folder_of(recipe.within_project()), folder_of(&command.file));
-            paths.is_some_and(|paths| paths.is_empty()) && !call.sets.iter().any(|set| counts_pods(set))
-        })
+    installs(recipe, repositories).iter().any(|Install { call, paths, .. }| {
+        paths.as_ref().is_some_and(Vec::is_empty) && !call.sets.iter().any(|set| counts_pods(set))
     })
+}
+
+/// A call of Helm that deploys.
+struct Install {
+    /// The script or pipeline that it is in.
+    file: String,
+    call: Call,
+    /// Its files of values, if it names the chart in question.
+    paths: Option<Vec<Option<String>>>,
+}
+
+/// All that may be for the chart of a `Chart.yaml`.
+fn installs(recipe: &Source, repositories: &Repositories) -> Vec<Install> {
+    let mut all = Vec::new();
+    for command in repositories.commands_above(recipe.location()).iter().flat_map(|commands| commands.iter()) {
+        for call in Call::all_in(&command.line).into_iter().filter(|call| call.deploys_from(&command.file)) {
+            let paths = call.files_for(folder_of(recipe.within_project()), folder_of(&command.file));
+            all.push(Install { file: command.file.clone(), call, paths });
+        }
+    }
+    all
 }
 
 /// Some paths once for each file that the first one with a variable may be: `values/$SERVICE.yaml`.

@@ -4,6 +4,8 @@ use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
+use serde_json::Value as Json;
+
 use super::Workshop;
 use super::attempts::Before;
 use crate::cli::charts::Planned;
@@ -18,30 +20,25 @@ use crate::yaml::document_at;
 const OF_STRATEGIES: &[&str] = &["recreate-downtime", "rollout-drops-all-pods"];
 
 impl Workshop<'_> {
-    /// Whether an edit for a finding may do harm with other values than those that it was `rendered` with.
+    /// Whether an edit of a fix that `wants` some differences may do harm with other values than those that it was
+    /// `rendered` with.
     pub(super) fn harms_untried(
         &self,
         edit: &Edit,
+        wants: &[&Difference],
         diagnostic: &Diagnostic,
         rendered: &BTreeMap<usize, Before>,
     ) -> bool {
-        let waits_for_new_pod = edit.text.contains("maxUnavailable: 0")
-            || diagnostic.rule.id == "recreate-downtime"
-            || diagnostic.rule.id == "rollout-drops-all-pods" && edit.text == "0";
         self.has_untried_rival(edit, diagnostic, rendered)
             || self.meets_values_of_users(edit, diagnostic) && self.is_for_strangers(edit)
             || edit.text.contains("preStop") && self.meets_other_branch(edit, diagnostic)
-            || waits_for_new_pod && may_get_host_port(self.template_of(edit, diagnostic))
+            || wants.iter().any(|want| waits_for_new_pod(want)) && may_get_host_port(self.template_of(edit, diagnostic))
     }
 
     /// Whether some differences start pods with another password than their database has, as no template asks the cluster for
     /// the old one.
-    pub(super) fn locks_out<'d>(
-        &self,
-        mut wants: impl Iterator<Item = &'d Difference>,
-        rendered: &BTreeMap<usize, Before>,
-    ) -> bool {
-        wants.any(|want| rendered.values().any(|before| before.hands_out_new_password(want)))
+    pub(super) fn locks_out(&self, wants: &[&Difference], rendered: &BTreeMap<usize, Before>) -> bool {
+        wants.iter().any(|want| rendered.values().any(|before| before.hands_out_new_password(want)))
             && !self.templates().any(|text| text.contains("lookup "))
     }
 
@@ -151,6 +148,21 @@ impl Workshop<'_> {
         let has_it = |folder: &&Path| file == folder.join("values.yaml") || file.starts_with(folder.join("templates"));
         file.ancestors().find(has_it).filter(|folder| self.plan.texts.read(&folder.join(CHART)).is_ok())
     }
+}
+
+/// Whether an update may keep an old pod until a new one is ready, once something differs.
+fn waits_for_new_pod(Difference { path, value, .. }: &Difference) -> bool {
+    let is_zero = |amount: &Json| amount == 0 || amount == "0%";
+    let [_, strategy, inside @ ..] = path.as_slice() else { return false };
+    ["strategy", "updateStrategy"].contains(&strategy.as_str())
+        && match (inside.last().map(String::as_str), value) {
+            (Some("maxSurge"), Some(amount)) => !is_zero(amount),
+            (Some("maxUnavailable"), Some(amount)) => is_zero(amount),
+            (Some("type"), Some(kind)) => kind == "RollingUpdate",
+            (Some("rollingUpdate"), None) => false,
+            (_, Some(block)) => block.get("rollingUpdate").unwrap_or(block).get("maxUnavailable").is_some_and(is_zero),
+            (_, None) => true,
+        }
 }
 
 /// Whether a switch may give the pods of a template a port of their node, for which a new one would wait.

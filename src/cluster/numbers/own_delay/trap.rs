@@ -3,7 +3,6 @@
 /// Whether a script lets its shell wait on SIGTERM before it stops anything: `trap 'sleep 15; kill $pid' TERM`, or the same
 /// in a function. One that does not wait for its program has left its place to that.
 pub(super) fn traps_with_delay(script: &str) -> bool {
-    let mut lines = script.lines().filter(|line| !line.trim_start().starts_with('#'));
     let delays = |line: &str| {
         let rest = line.split_once("trap ")?.1.trim_start();
         let (handler, signals) = match rest.chars().next().filter(|first| matches!(first, '\'' | '"')) {
@@ -22,7 +21,12 @@ pub(super) fn traps_with_delay(script: &str) -> bool {
         let is_term = signals.contains("TERM") || signals.split([' ', ';']).any(|signal| signal == "15");
         Some(is_term && !time.starts_with(['0', '.']))
     };
-    lines.any(|line| delays(line) == Some(true)) && script.contains("wait") && !gives_way(script)
+    code_of(script).any(|line| delays(line) == Some(true)) && script.contains("wait") && !gives_way(script)
+}
+
+/// The lines that are no comments.
+fn code_of(script: &str) -> impl Iterator<Item = &str> {
+    script.lines().filter(|line| !line.trim_start().starts_with('#'))
 }
 
 /// Whether a command only tells somebody: the log, a file for probes, or the page of a health check.
@@ -36,9 +40,8 @@ fn is_in_passing(command: &str) -> bool {
 /// Whether a shell leaves its place to a program, or waits for `bundle exec` without minding signals. `exec 2>&1` runs nothing.
 fn gives_way(script: &str) -> bool {
     let is_waited_for = |command: &&str| !command.split_whitespace().any(|word| word == "&");
-    let lines = script.lines().filter(|line| !line.trim_start().starts_with('#'));
     let mut is_trapped = false;
-    lines.flat_map(|line| line.split(';')).filter(is_waited_for).any(|command| {
+    code_of(script).flat_map(|line| line.split(';')).filter(is_waited_for).any(|command| {
         is_trapped |= command.contains("trap ");
         command.split_once("exec ").is_some_and(|(before, rest)| {
             (is_trapped || !before.ends_with("bundle ")) && !rest.split_whitespace().all(|it| it.contains(['<', '>']))

@@ -6,7 +6,7 @@ use std::time::Duration;
 use serde::Deserialize;
 
 use crate::cluster::platform::data::rows;
-use crate::cluster::platform::mesh::go_duration;
+use crate::cluster::platform::duration::any_duration;
 
 pub(super) static PROGRAMS: LazyLock<Vec<Program>> =
     LazyLock::new(|| rows(include_str!("../../../../data/stop-times.yaml")));
@@ -76,16 +76,7 @@ impl Program {
 
     /// `45s`, `PT45S`, `1m30s`, `00:00:45`, `45`
     pub(super) fn duration(&self, text: &str) -> Option<Duration> {
-        let text = text.trim().trim_matches(['"', '\'']).to_ascii_lowercase();
-        if let Ok(number) = text.parse::<f64>() {
-            let factor = if self.unit.as_deref() == Some("ms") { 0.001 } else { 1.0 };
-            return Duration::try_from_secs_f64(number * factor).ok();
-        }
-        if let [hours, minutes, seconds] = *text.split(':').collect::<Vec<_>>() {
-            let number = |part: &str| part.parse::<u32>().ok().map(u64::from);
-            return Some(Duration::from_secs(number(hours)? * 3600 + number(minutes)? * 60 + number(seconds)?));
-        }
-        go_duration(text.strip_prefix("pt").unwrap_or(&text))
+        any_duration(text, self.unit.as_deref().unwrap_or("s"))
     }
 }
 
