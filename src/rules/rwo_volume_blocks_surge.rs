@@ -65,9 +65,10 @@ fn report(cluster: &Cluster, workload: WorkloadRef<'_>, pods: i64, held: HeldCla
         .about(workload.subject());
     // Whoever wants no gap gets none as long as both pods fit on one node, and would have one by the advice.
     let wants_no_gap = || workload.strategy.rolling.as_ref().is_some_and(|rolling| rolling.keeps_all().is_some());
+    let may_wait = || !cluster.avoids_itself(workload) && !cluster.is_of_production(workload.object);
     if held.by_pod {
         finding.severity(Severity::Error)
-    } else if doubt.is_some() || pods == 1 && wants_no_gap() && !cluster.avoids_itself(workload) {
+    } else if doubt.is_some() || pods == 1 && wants_no_gap() && may_wait() {
         finding.severity(Severity::Info)
     } else {
         finding

@@ -502,3 +502,24 @@ fn an_info_raises_no_minimum_unless_its_rule_is_named() {
         assert_eq!(diff.contains("+  minReplicas: 2"), is_raised, "{selection}: {diff}");
     }
 }
+
+#[test]
+fn the_only_public_pod_in_production_counts_where_most_others_are_guarded() {
+    let budget = "---\napiVersion: policy/v1\nkind: PodDisruptionBudget\nmetadata: {name: tide}\n\
+                  spec: {maxUnavailable: 1, selector: {matchLabels: {app: tide}}}\n";
+    for (guard, severity) in [(budget, "warning"), ("", "info")] {
+        let other =
+            |number| (TIDE.replace("replicas: 1", "replicas: 3") + guard).replace("tide", &format!("ebb-{number}"));
+        let all = [TIDE.to_owned(), route_of_traefik("tide.shop.net")].into_iter().chain((0..4).map(other));
+        let text = all.collect::<Vec<_>>().join("---\n");
+        assert_eq!(first_finding("single-replica", &[("production/all.yaml", &text)])["severity"], severity);
+    }
+}
+
+#[test]
+fn what_chainsaw_tests_with_is_not_in_use() {
+    let test = "apiVersion: chainsaw.kyverno.io/v1alpha1\nkind: Test\nmetadata: {name: inject}\n";
+    for (path, severity) in [("k8s/web/chainsaw-test.yaml", "info"), ("k8s/chainsaw-test.yaml", "warning")] {
+        assert_eq!(missing_delay("", (path, test))["severity"], severity, "{path}");
+    }
+}

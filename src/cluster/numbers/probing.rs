@@ -9,7 +9,8 @@ use crate::cluster::platform::data::{self, QUICK_STARTERS, holds};
 use crate::cluster::platform::image::stands_aside;
 use crate::cluster::{Cluster, ContainerRef};
 use crate::hook::{self, Handler, Variable};
-use crate::model::{Action, ContainerPort, Field, PortRef, Probe};
+use crate::model::{Action, ContainerPort, Field, PortRef, Probe, Spanned};
+use crate::source::Span;
 
 /// Source: kubernetes `pkg/apis/core/v1/defaults.go`, `SetDefaults_Probe`: for 0 as well.
 const DEFAULT_PERIOD: i64 = 10;
@@ -224,8 +225,18 @@ impl Probe {
 impl ContainerRef<'_> {
     /// Whether two of its probes certainly ask the same question.
     pub fn asks_the_same(&self, a: &Probe, b: &Probe) -> bool {
-        let (Some(a), Some(b)) = (&a.action, &b.action) else { return false };
-        match (&a.value, &b.value) {
+        a.action.as_ref().zip(b.action.as_ref()).is_some_and(|(a, b)| self.is_same_action(&a.value, &b.value))
+    }
+
+    /// The probe whose request its preStop hook repeats.
+    pub fn probe_like_hook(&self) -> Option<Span> {
+        let hook = self.pre_stop()?;
+        let mut actions = self.container.probes().filter_map(|probe| probe.action.as_ref());
+        actions.find(|action| self.is_same_action(&action.value, hook)).map(Spanned::place)
+    }
+
+    fn is_same_action(&self, a: &Action, b: &Action) -> bool {
+        match (a, b) {
             (Action::Exec { command: a }, Action::Exec { command: b }) => {
                 a.len() == b.len() && a.iter().zip(b.iter()).all(|(a, b)| a.known().is_some() && a.known() == b.known())
             }

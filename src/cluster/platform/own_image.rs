@@ -63,6 +63,13 @@ impl Cluster<'_> {
         Some(OwnImage { path, line, words, has_dash: has_dash(&base) })
     }
 
+    /// Whether the image of a container has dash for its `sh`, by its name or by the base in its Dockerfile.
+    pub(super) fn is_of_debian(&self, container: ContainerRef<'_>) -> bool {
+        let by_recipe = || self.recipe_with_base(container).is_some_and(|(_, it)| has_dash(&Image::parse(&it.base)));
+        container.image().is_some_and(|image| has_dash(&Image::parse(image)))
+            || by_recipe() && !self.recipe_has(container, &["bash /bin/sh", "dpkg-reconfigure dash"])
+    }
+
     /// Whether the Dockerfile that the image of a container is built from has one of some words.
     pub(super) fn recipe_has(&self, container: ContainerRef<'_>, words: &[&str]) -> bool {
         self.recipe_text(container).is_some_and(|(_, text)| words.iter().any(|word| text.contains(word)))

@@ -251,7 +251,8 @@ impl Cluster<'_> {
     /// Members of a group find one another in this way, too, and Prometheus finds whose metrics to read.
     fn lists_servers(&self, service: Of<'_, Service>) -> bool {
         let for_clients = |port: &ServicePort| {
-            port.name.known().is_some_and(|name| name.contains("grpc")) || matches!(port.port.known(), Some(80 | 443))
+            port.name.known().into_iter().chain(&port.app_protocol).any(|name| name.contains("grpc"))
+                || matches!(port.port.known(), Some(80 | 443 | 50051))
         };
         // Beside a Service for clients, one that is called headless is for the others.
         let has_other =

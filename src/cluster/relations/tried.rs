@@ -56,6 +56,9 @@ impl Cluster<'_> {
         let is_alone = self.containers(workload).nth(1).is_none();
         // Who tells a server how to stop has clients. A plain delay may come from a fix.
         let is_told_to_stop = |container| self.hook_of(container).is_some_and(|hook| hook.stops.is_some());
+        // Laboratories track samples, and shops book demos.
+        let is_shown =
+            |name: &str| shows_something(name) && (is_only_shown(name) || !self.is_guarded_in_production(workload));
         self.purpose_of(workload.object) != Purpose::Use
             || parked()
             || self.containers(workload).any(|container| {
@@ -66,14 +69,19 @@ impl Cluster<'_> {
                     || container.container.parsed_image().is_some_and(|image| {
                         image.is_local()
                             || is_demo(&image)
+                            || is_shown(image.name)
                             || is_alone && is_welcome_page(container.container, &image) && !is_told_to_stop(container)
                     })
             })
-            || shows_something(workload.object.name())
-            || PARTS.iter().filter_map(|key| workload.object.metadata.labels.value(key)).any(shows_something)
+            || is_shown(workload.object.name())
+            || PARTS.iter().filter_map(|key| workload.object.metadata.labels.value(key)).any(is_shown)
             || self.is_sketch(workload)
             || self.is_on_own_machine(workload)
             || self.has_way_to_fill_in(workload)
+    }
+
+    fn is_guarded_in_production(&self, workload: WorkloadRef<'_>) -> bool {
+        self.is_of_production(workload.object) && self.budgets_of(workload).next().is_some()
     }
 
     /// Whether a workload without replicas is meant to have none: most of its project has none, it is the half of a blue-green
@@ -140,10 +148,17 @@ fn names_environment(object: &Object) -> bool {
     matches!(object.body, Body::Workload(_)) && labels.any(is_trial)
 }
 
-/// Whether something is called as what is there to show how things work.
+/// Words in the names of what is there to show how things work.
+const SHOWN: &[&str] = &["sample", "demo", "hello", "helloworld", "tutorial", "foo"];
+
 fn shows_something(name: &str) -> bool {
-    const CALLED: &[&str] = &["sample", "demo", "hello", "helloworld", "tutorial", "foo"];
-    name.split(['-', '_']).any(|part| CALLED.iter().any(|called| part.eq_ignore_ascii_case(called)))
+    name.split(['-', '_']).any(|part| SHOWN.iter().any(|called| part.eq_ignore_ascii_case(called)))
+}
+
+/// Whether a name has no word of any business beside those: `sample-app`, but not `sample-tracking`.
+fn is_only_shown(name: &str) -> bool {
+    const PLAIN: &[&str] = &["api", "app", "backend", "deployment", "frontend", "server", "service", "web", "world"];
+    name.split(['-', '_']).all(|part| shows_something(part) || PLAIN.contains(&part) || is_of_environment(part))
 }
 
 /// Whether somebody has yet to write the value of a variable: `xxx`, `<host>`, `your-key`.
@@ -163,12 +178,9 @@ fn is_of_nobody(value: &str) -> bool {
     value.starts_with("arn:") && value.split(':').nth(4).is_some_and(|account| OWNERS.contains(&account))
 }
 
-/// Whether an image is made to be tried out, by the list, or by what it is called.
+/// Whether an image is known to be made to be tried out.
 fn is_demo(image: &Image<'_>) -> bool {
-    shows_something(image.name)
-        || DEMOS
-            .iter()
-            .any(|row| row.name == image.name || row.name.contains('/') && matches(&row.name, image.repository))
+    DEMOS.iter().any(|row| row.name == image.name || row.name.contains('/') && matches(&row.name, image.repository))
 }
 
 /// Whether a container is a web server that nobody has given anything to serve.

@@ -54,6 +54,11 @@ impl Cluster<'_> {
         self.with_siblings(advice, container, delay)
     }
 
+    /// The same where nothing is to be kept of its hook.
+    pub fn delay_in_place_of_hook(&self, container: ContainerRef<'_>) -> String {
+        self.advise_delay(container, self.due_delay(container), Step::Replace)
+    }
+
     /// The same for a delay that must not be shorter than another one.
     pub fn delay_advice_for(&self, container: ContainerRef<'_>, least: Duration) -> String {
         self.advise_delay(container, self.thresholds.recommended_delay.max(whole_seconds(least)), Step::Add)

@@ -60,6 +60,7 @@ fn grade(cluster: &Cluster, rule: &Rule, finding: &mut Finding, elsewhere: Elsew
     let is_forgotten = match rule.id {
         "missing-pdb" => cluster.guards_most(),
         "missing-prestop-delay" => cluster.delays_most() || cluster.serves_public_with_several(finding.subject),
+        SEVERAL => cluster.guards_most() && cluster.public_way_to(finding.subject).is_some(),
         _ => false,
     };
     let is_usual = PRECAUTIONS.contains(&rule.id)

@@ -68,6 +68,7 @@ impl Purposes {
         let (mut parts_of_course, mut for_users) = (BTreeSet::new(), BTreeSet::new());
         let (mut patches, mut samples) = (BTreeSet::new(), BTreeSet::new());
         let mut projects: Vec<&str> = Vec::new();
+        let mut of_tests: BTreeSet<Arc<str>> = BTreeSet::new();
         for (id, source) in (0..).zip(sources.iter()) {
             let project = source.map(|source| source.location().get(..source.project).unwrap_or(""));
             projects.extend(project.filter(|project| projects.last() != Some(project)));
@@ -83,6 +84,9 @@ impl Purposes {
                 if is_part_of_course(&first) {
                     parts_of_course.insert(first);
                 }
+            }
+            if file == "chainsaw-test.yaml" && !folders.is_empty() {
+                of_tests.insert(Arc::clone(&last.0));
             }
             let name = *names.entry(file).or_insert_with(|| Name::of(file));
             if name.is_production {
@@ -101,6 +105,7 @@ impl Purposes {
         for id in releases.older() {
             files.get_mut(id).into_iter().for_each(|(purpose, _)| *purpose = Purpose::Aside.max(*purpose));
         }
+        files.iter_mut().filter(|(_, folder)| of_tests.contains(folder)).for_each(|(it, _)| *it = Purpose::Test);
         let teaches = |project: &&str| teaches(project.rsplit('/').next().unwrap_or(project));
         let is_course = parts_of_course.len() >= SEVERAL || !projects.is_empty() && projects.iter().all(teaches);
         Self { files, tests_included: false, is_course, for_users, patches, samples }
