@@ -1318,7 +1318,7 @@ pub static RULES: &[Rule] = &[
         enabled: true,
         fix: None,
         since: "0.1.0",
-        replaces: &["autoscaler-floor", "replicas-fight-autoscaler", "rwo-volume-blocks-surge"],
+        replaces: &["autoscaler-floor", "missing-pdb", "replicas-fight-autoscaler", "rwo-volume-blocks-surge"],
         page: include_str!("../rules/shared-data-folder.md"),
         check: shared_data_folder::check,
     },

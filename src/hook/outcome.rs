@@ -3,10 +3,14 @@
 use super::script::{Command, Connector, Item, List, Piece, Pipeline, Simple, Word};
 use super::shell::parse;
 
-/// Whether a program succeeds whatever happens in the container.
-pub(crate) fn always_succeeds(program: &str) -> bool {
-    let name = program.rsplit('/').next().unwrap_or(program);
-    ["true", ":", "echo", "printf", "date", "hostname", "pwd", "whoami"].contains(&name)
+/// Whether a command succeeds whatever happens in the container.
+pub(crate) fn always_succeeds(command: &[&str]) -> bool {
+    let Some((program, arguments)) = command.split_first() else { return false };
+    match program.rsplit('/').next().unwrap_or(program) {
+        "ls" => matches!(arguments, [] | ["/" | "."]),
+        "cat" => arguments == ["/dev/null"],
+        name => ["true", ":", "echo", "printf", "date", "hostname", "pwd", "whoami"].contains(&name),
+    }
 }
 
 /// Whether a script does. A strict shell, one with `-e`, leaves at the first command that fails.
@@ -29,9 +33,9 @@ fn passes(pipeline: &Pipeline, is_strict: bool) -> bool {
         _ if pipeline.negated => false,
         [Command::Simple(simple)] => {
             // `date -d "$(check)"` fails with what it is given.
-            let is_plain =
-                word(simple, 0) == Some("echo") || (0..simple.words.len()).all(|at| word(simple, at).is_some());
-            !simple.redirected && is_plain && (is_exit_0(simple) || word(simple, 0).is_some_and(always_succeeds))
+            let words: Vec<&str> = (0..simple.words.len()).map_while(|at| word(simple, at)).collect();
+            let is_plain = words.first() == Some(&"echo") || words.len() == simple.words.len();
+            !simple.redirected && is_plain && (is_exit_0(simple) || always_succeeds(&words))
         }
         // Without an `else`, it succeeds where no condition holds.
         [Command::If { arms, otherwise }] => {

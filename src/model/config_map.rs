@@ -42,6 +42,7 @@ const WORDS: &[&str] = &[
     "SHUTDOWN",
     "GUNICORN",
     "sidekiq.yml",
+    "queues:",
     "SIDEKIQ_TIMEOUT",
     "REMAP_SIGTERM",
     "RAILS_ENV",

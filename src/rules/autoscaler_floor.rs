@@ -1,5 +1,5 @@
 use crate::cluster::{Cluster, Purpose};
-use crate::finding::Finding;
+use crate::finding::{Finding, Severity};
 use crate::words::count;
 
 pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
@@ -34,8 +34,10 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         if cluster.lacks_budget(workload) {
             help.push_str(", and guard its pods with a PodDisruptionBudget");
         }
-        let when =
-            if workload.is_stateful() { "each update, and a drained or lost node," } else { "a drained or lost node" };
+        let when = cluster.what_stops_only_pod(workload);
+        // As for any other update that stops the only pod first.
+        let has_gap = minimum == 1 && cluster.replaces_in_place(workload);
+        let severity = cluster.gap_severity(workload, 1).filter(|_| has_gap).unwrap_or(Severity::Info);
         let harm = match minimum {
             0 if autoscaler.goes_by_clock() => {
                 help = format!("unless it is meant to be off then: {help}");
@@ -58,6 +60,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
             .because(workload.object.title(), "this is what it scales")
             .help(help)
             .repair(repair)
+            .severity(severity)
             .about(workload.subject()),
         );
     }

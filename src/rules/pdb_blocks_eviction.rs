@@ -106,7 +106,7 @@ fn report(
     let is_known = cluster.workloads_of_budget(budget).next().is_some();
     let repair =
         repair.filter(|_| is_known && !cluster.guards_all_that_vote(budget) && !cluster.guards_only_copy(budget));
-    let mut finding = finding.repair(repair);
+    let mut finding = finding.repair(repair.filter(|_| cluster.condition_for_evictions(budget).is_none()));
     let Some(numbers) = numbers.filter(|_| cluster.counts_pods(budget)) else { return finding };
     for matched in &numbers.matched {
         finding = match matched.floor {

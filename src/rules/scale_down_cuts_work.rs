@@ -5,10 +5,10 @@ use crate::model::Action;
 pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
     for workload in cluster.workloads().filter(WorkloadRef::is_replicated) {
         let Some((autoscaler, trigger)) = cluster.queue_of(workload) else { continue };
-        // Where pods go in the middle of their work at every turn, to write the default or to sleep changes nothing.
+        // Where pods go in the middle of their work at every turn, to write the default or less, or to sleep, changes nothing.
         let is_usual = trigger.ignores_work.is_some();
         let is_unchosen =
-            |grace: &Grace| grace.written.is_none_or(|written| is_usual && written == DEFAULT_GRACE_PERIOD);
+            |grace: &Grace| grace.written.is_none_or(|written| is_usual && written <= DEFAULT_GRACE_PERIOD);
         let Some(grace) = cluster.grace_of(workload).filter(is_unchosen) else { continue };
         let only_sleeps = |container: ContainerRef<'_>| match container.pre_stop() {
             Some(Action::Exec { .. }) => cluster.hook_only_sleeps(container),

@@ -3,7 +3,9 @@ use crate::finding::{Finding, Severity};
 use crate::repair::Repair;
 
 pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
-    for (workload, exposure) in cluster.exposed_workloads() {
+    for workload in cluster.workloads() {
+        let exposed_by = cluster.exposure_of(workload).map(|exposure| exposure.service);
+        let Some(service) = exposed_by.or_else(|| cluster.looked_up_by(workload)) else { continue };
         let replicas = cluster.replicas_of(workload);
         let is_ours = workload.is_replicated() && !cluster.is_written_by_program(workload);
         if replicas.lowest != Some(1)
@@ -22,16 +24,14 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
             Floor::Default => (workload.head(), "has 1 replica, the default"),
             Floor::Autoscaler(_) | Floor::Unknown => continue,
         };
-        // Other kinds start the new pod first, or say elsewhere that they do not.
-        let when =
-            if workload.is_stateful() { "each update, and a drained or lost node," } else { "a drained or lost node" };
+        let when = cluster.what_stops_only_pod(workload);
         let on = cluster.nodes_of([workload].into_iter()).first().map_or(String::new(), |node| format!(", on {node}"));
         let finding = Finding::at(
             place,
-            format!("{} {said}{on}: {when} stops all requests to {}", workload.title(), exposure.service.title()),
+            format!("{} {said}{on}: {when} stops all requests to {}", workload.title(), service.title()),
         )
         .label("one pod is all there is")
-        .because(exposure.service.object.title(), "clients reach it here")
+        .because(service.object.title(), "clients reach it here")
         .about(workload.subject());
         let subject = workload.subject();
         let enough = cluster.fewest_to_lose_one(workload);

@@ -208,6 +208,9 @@ fn several_public_pods_in_production_count_among_many_single_ones() {
     for (path, severity) in [("production/all.yaml", "warning"), ("k8s/all.yaml", "info")] {
         assert_eq!(first_finding("missing-prestop-delay", &[(path, &text)])["severity"], severity, "{path}");
     }
+    let text =
+        text.replace("replicas: 1", "replicas: 2").replace("# life", "livenessProbe: {tcpSocket: {port: 8080}} #");
+    assert_eq!(first_finding("missing-prestop-delay", &[("k8s/all.yaml", &text)])["severity"], "warning");
 }
 
 #[test]
@@ -521,5 +524,15 @@ fn what_chainsaw_tests_with_is_not_in_use() {
     let test = "apiVersion: chainsaw.kyverno.io/v1alpha1\nkind: Test\nmetadata: {name: inject}\n";
     for (path, severity) in [("k8s/web/chainsaw-test.yaml", "info"), ("k8s/chainsaw-test.yaml", "warning")] {
         assert_eq!(missing_delay("", (path, test))["severity"], severity, "{path}");
+    }
+}
+
+#[test]
+fn a_copy_from_a_cluster_gets_no_fix() {
+    let tide = TIDE.replace("lifecycle", "# lifecycle").replace("'true'", "'false'");
+    let copy = tide.replacen("{name: tide}", "{name: tide, uid: 1b0b6a1e, resourceVersion: '812'}", 1);
+    for (text, has_fix) in [(tide, true), (copy, false)] {
+        let finding = first_finding("missing-prestop-delay", &[("k8s/tide.yaml", &text)]);
+        assert_eq!((&finding["severity"], finding["fix"].is_object()), (&"info".into(), has_fix), "{finding}");
     }
 }

@@ -61,7 +61,7 @@ impl Probe {
             [flag, script] if shell && flag.starts_with('-') && flag.ends_with('c') => {
                 if ends_well(script, flag.contains('e')) { Idle::EndsWell } else { idle_pipe(script)? }
             }
-            _ if !shell && always_succeeds(program) => Idle::EndsWell,
+            _ if !shell && always_succeeds(&words) => Idle::EndsWell,
             _ => return None,
         };
         let text = words.join(" ");

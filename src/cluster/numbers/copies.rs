@@ -16,7 +16,16 @@ impl Cluster<'_> {
     /// Whether something says that the pods of a workload copy their data from one another: a setting, or that they vote.
     pub(in crate::cluster) fn keeps_copies(&self, workload: WorkloadRef<'_>) -> bool {
         let settings = self.numbers_told(workload);
-        least(&settings, COPIES) > Some(1) || least(&settings, &[OTHERS]) > Some(0) || self.may_vote(workload)
+        // Kafka only votes on its metadata, and keeps one copy of a topic by default.
+        let is_broker = |container| {
+            let variables = self.written_variables(container);
+            variables
+                .iter()
+                .any(|it| it.name.ends_with("PROCESS_ROLES") && it.text.is_some_and(|it| it.contains("broker")))
+        };
+        least(&settings, COPIES) > Some(1)
+            || least(&settings, &[OTHERS]) > Some(0)
+            || self.may_vote(workload) && !self.containers(workload).any(is_broker)
     }
 
     /// Whether the settings of a workload say that none is to spare.

@@ -110,8 +110,7 @@ fn waits_in_the_end(words: &[&str]) -> bool {
     let commands = script.split(['\n', ';']).flat_map(|line| line.split("&&")).map(str::trim);
     let commands: Vec<&str> = commands.filter(|command| !command.is_empty()).collect();
     let (last, work) = match commands.as_slice() {
-        [work @ .., "while true" | "while :", sleep, "done"] if sleep.starts_with("do sleep ") => ("pause", work),
-        [work @ .., "while true" | "while :", "do", sleep, "done"] if sleep.starts_with("sleep ") => ("pause", work),
+        [before @ .., "done"] => before_idle_loop(before).map_or(("done", before), |work| ("pause", work)),
         [work @ .., last] => (*last, work),
         [] => return false,
     };
@@ -123,9 +122,22 @@ fn waits_in_the_end(words: &[&str]) -> bool {
     let for_good =
         days > Some(30) || ["sleep infinity", "sleep inf", "tail -f /dev/null", "/pause", "pause"].contains(&last);
     let stays = |command: &&str| command.split_whitespace().any(|word| STARTERS.contains(&word) || word.ends_with('&'));
-    let only_talks = || work.iter().all(|command| command.starts_with("echo "));
-    let waits = for_good || last.starts_with("sleep ") && only_talks();
-    flag.starts_with('-') && flag.ends_with('c') && waits && !work.is_empty() && !work.iter().any(stays)
+    let waits = for_good || last.starts_with("sleep ") && work.iter().copied().all(only_talks);
+    flag.starts_with('-') && flag.ends_with('c') && waits && commands.len() > 1 && !work.iter().any(stays)
+}
+
+/// The commands in front of a last loop that only sleeps and talks. Its `done` is not among them.
+fn before_idle_loop<'c>(commands: &'c [&'c str]) -> Option<&'c [&'c str]> {
+    let (work, rest) = commands.split_at(commands.iter().rposition(|it| ["while true", "while :"].contains(it))?);
+    let body = rest.iter().skip(1).filter(|it| **it != "do").map(|it| it.trim_start_matches("do "));
+    let mut body = body.filter(|it| !only_talks(it)).peekable();
+    (body.peek().is_some() && body.all(|it| it.starts_with("sleep "))).then_some(work)
+}
+
+/// Whether a command only writes to the log.
+fn only_talks(command: &str) -> bool {
+    let plain = command.replace("$(date)", "");
+    (command == "date" || command.starts_with("echo ")) && !plain.contains(['|', '>', '`']) && !plain.contains("$(")
 }
 
 fn only_waiting(words: &[&str]) -> bool {

@@ -188,14 +188,20 @@ impl Cluster<'_> {
         system.is_idle_with(variables) || system.roles.as_ref().is_some_and(is_untold) && by_file()
     }
 
-    /// Whether a workload is a Vault or a SurrealDB that is told to write nothing down.
-    /// Source: <https://developer.hashicorp.com/vault/docs/concepts/dev-server>, <https://surrealdb.com/docs/surrealdb/cli/start>
+    /// Whether a workload is a Vault or a SurrealDB that is told to write nothing down, or a JobManager of Flink that forgets
+    /// its jobs.
+    /// Source: <https://developer.hashicorp.com/vault/docs/concepts/dev-server>, <https://surrealdb.com/docs/surrealdb/cli/start>,
+    /// apache/flink `docs/content/docs/deployment/ha/overview.md`
     pub(in crate::cluster) fn keeps_data_in_memory(&self, workload: WorkloadRef<'_>) -> bool {
         self.containers(workload).any(|container| {
             let mut words = container.container.words().flatten().flat_map(str::split_whitespace);
             let path = || value_of(&self.written_variables(container), "SURREAL_PATH");
             match container.image_name() {
                 Some("openbao" | "vault") => words.any(|word| word == "-dev"),
+                Some("flink") => {
+                    words.any(|word| word == "jobmanager")
+                        && !self.texts_of(container).iter().any(|(_, text)| text.contains("high-availability"))
+                }
                 Some("surrealdb") => words.chain(path()).any(|word| word == "memory"),
                 _ => false,
             }

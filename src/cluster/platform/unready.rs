@@ -121,20 +121,28 @@ impl Cluster<'_> {
     }
 
     /// Whether a container is one of several brokers of which all but one wait, and fail a probe meanwhile.
-    /// Source: ibm-messaging/mq-helm#42; <https://activemq.apache.org/shared-file-system-master-slave>,
-    /// <https://activemq.apache.org/jdbc-master-slave>
+    /// Source: ibm-messaging/mq-helm#42
     fn stands_by(&self, container: ContainerRef<'_>, probe: &Probe) -> bool {
-        let waits = match probe.action.as_ref().map(|action| &action.value) {
+        match probe.action.as_ref().map(|action| &action.value) {
             Some(Action::Exec { command }) => {
                 command.first().and_then(Field::known).is_some_and(|it| it == "chkmqready")
+                    && self.replicas_of(container.workload).lowest > Some(1)
             }
-            Some(Action::TcpSocket { .. }) => {
-                container.image_name().is_some_and(|name| name.starts_with("activemq"))
-                    && (self.template_of(container.workload).is_some_and(|it| !it.spec.claims.is_empty())
-                        || self.written_variables(container).iter().any(|it| it.name.contains("JDBC")))
-            }
+            Some(Action::TcpSocket { .. }) => self.only_listens_when_active(container),
             _ => false,
-        };
+        }
+    }
+
+    /// Whether a container is one of several servers of which one opens its port.
+    /// Source: <https://activemq.apache.org/shared-file-system-master-slave>, <https://activemq.apache.org/jdbc-master-slave>,
+    /// zabbix/zabbix-docker#931
+    pub(in crate::cluster) fn only_listens_when_active(&self, container: ContainerRef<'_>) -> bool {
+        let is_told = |part: &str| self.written_variables(container).iter().any(|it| it.name.contains(part));
+        let has_claim = || self.template_of(container.workload).is_some_and(|it| !it.spec.claims.is_empty());
+        let waits = container.image_name().is_some_and(|name| {
+            name.starts_with("activemq") && (has_claim() || is_told("JDBC"))
+                || name.starts_with("zabbix-server") && is_told("HANODENAME")
+        });
         waits && self.replicas_of(container.workload).lowest > Some(1)
     }
 }

@@ -53,8 +53,10 @@ impl Cluster<'_> {
     /// The queue by whose length a workload that nobody sends requests to is scaled, up and down.
     pub fn queue_of<'c>(&'c self, workload: WorkloadRef<'c>) -> Option<(Of<'c, Autoscaler>, &'c Trigger)> {
         let is_queue = |trigger: &&Trigger| trigger.kind.known().is_some_and(|kind| QUEUES.contains(&kind.as_str()));
-        let scaled =
-            |autoscaler: Of<'c, Autoscaler>| Some((autoscaler, autoscaler.body.triggers.iter().find(is_queue)?));
+        let scaled = |autoscaler: Of<'c, Autoscaler>| {
+            let queues = autoscaler.body.triggers.iter().filter(is_queue);
+            Some((autoscaler, queues.min_by_key(|it| it.ignores_work.is_none())?))
+        };
         let is_fixed = |it: &Of<'c, Autoscaler>| {
             // KEDA itself takes the last pods away.
             it.minimum().is_some_and(|least| it.max.known() == Some(&least) || it.only_grows && least > 0)

@@ -95,10 +95,10 @@ impl Cluster<'_> {
         counts.then(|| self.sign_of_public(workload))?
     }
 
-    /// Whether several pods of a workload answer such clients, so that one may go without any of them noticing.
+    /// Whether several pods of a workload answer clients from outside, so that one may go without any of them noticing.
     pub fn serves_public_with_several(&self, subject: Subject) -> bool {
         let workload = subject.object().and_then(|id| self.workload(id));
-        workload.is_some_and(|it| self.replicas_of(it).lowest > Some(1) && self.sign_of_public(it).is_some())
+        workload.is_some_and(|it| self.replicas_of(it).lowest > Some(1) && self.sign_in_front(it).is_some())
     }
 
     fn blocking_budgets<'c>(&'c self, workload: WorkloadRef<'c>) -> impl Iterator<Item = Of<'c, Budget>> {

@@ -120,6 +120,13 @@ impl Cluster<'_> {
             && !self.is_called(service)
     }
 
+    /// The headless Service by whose name other workloads find the pods of a StatefulSet.
+    pub fn looked_up_by<'c>(&'c self, workload: WorkloadRef<'c>) -> Option<Of<'c, Service>> {
+        let is_asked =
+            |it: &Of<'c, Service>| it.is_headless() && self.client_ports(*it).next().is_some() && self.is_called(*it);
+        (workload.is_stateful() && !self.only_waits(workload)).then(|| self.services_of(workload).find(is_asked))?
+    }
+
     /// Whether a container is told the name of a Service that leads to others, as in `http://shop:8080`.
     fn is_called(&self, service: Of<'_, Service>) -> bool {
         let behind: HashSet<u32> = self.workloads_of_service(service).map(|workload| workload.id).collect();
@@ -158,10 +165,13 @@ impl Cluster<'_> {
         let annotated = annotations.value("prometheus.io/port").and_then(|port| port.parse::<i64>().ok());
         let by_annotation = annotations.value("prometheus.io/scrape") == Some("true")
             && annotated.is_some_and(|wanted| number(port) == Some(wanted) || target == Some(PortRef::Number(wanted)));
-        by_annotation
-            || !name.is_empty()
-                && self.monitors_of(service).any(|monitor| monitor.ports.iter().any(|port| port == name))
-            || self.leads_to_insiders(service, port)
+        let is_meant = |monitor: &ServiceMonitor| {
+            !name.is_empty() && monitor.ports.iter().any(|port| port == name)
+                || target.as_ref().is_some_and(|target| {
+                    monitor.targets.contains(target) && !matches!(target, PortRef::Number(it) if USUAL.contains(it))
+                })
+        };
+        by_annotation || self.monitors_of(service).any(is_meant) || self.leads_to_insiders(service, port)
     }
 
     /// Whether a port leads to one that the pods have for insiders, and no client is in sight: by its name, or as it is

@@ -4,14 +4,17 @@ use crate::cluster::platform::image::Image;
 use crate::cluster::platform::stores::{Data, Store};
 use crate::cluster::{Cluster, ContainerRef, Need, StrategyKind, WorkloadRef};
 use crate::finding::Subject;
-use crate::model::{Mount, PodTemplate, Storage};
+use crate::model::{Action, Mount, PodTemplate, Probe, Storage};
 use crate::repair::Repair;
 
 /// Words in the names and paths of volumes with files that somebody would miss.
 const OF_DATA: &[&str] = &["data", "db", "storage", "uploads"];
 
 /// The same for what is yet to be sent, of which no other pod has a copy.
-const OF_QUEUES: &[&str] = &["outbox", "overflow", "queue", "spool"];
+const OF_QUEUES: &[&str] = &["buffer", "buffers", "outbox", "overflow", "queue", "spool"];
+
+/// Images whose data are such a queue.
+const SHIPPERS: &[&str] = &["fluentd", "logstash", "vector", "vmagent"];
 
 /// The same where the only pod has them; several mostly share such files elsewhere.
 const OF_OWN_FILES: &[&str] =
@@ -31,7 +34,7 @@ const WIPES: &[&str] = &["db:drop", "db:reset", "db:wipe", "migrate reset", "mig
 const OF_RECORDS: &[&str] = &["/backup", "/backups", "/dumps"];
 
 /// Words in the images of mail servers, which queue what they have accepted in files.
-const MAIL_SERVERS: &[&str] = &["exim", "exim4", "opensmtpd", "postfix"];
+const MAIL_SERVERS: &[&str] = &["exim", "exim4", "haraka", "mailserver", "opensmtpd", "postfix", "smtp"];
 
 impl Cluster<'_> {
     /// Why the update that a repair starts is left to a person.
@@ -41,7 +44,7 @@ impl Cluster<'_> {
                 Some("it replaces the pod, and that may cost data")
             } else if self.upgrades_at_restart(workload) {
                 Some("it replaces the pods, and the newest image may change their data for good: name a version first")
-            } else if self.starts_sealed(workload) {
+            } else if self.starts_sealed(workload) && self.strategy_of(workload) != StrategyKind::OnDelete {
                 Some("it replaces the pods, and somebody has to unseal each new one")
             } else {
                 self.is_lone_member(workload)
@@ -72,7 +75,17 @@ impl Cluster<'_> {
         workload.is_stateful() && self.replicas_of(workload).lowest == Some(1) && self.has_running_peer(workload)
     }
 
-    /// Whether an update restarts a server of Vault or OpenBao, and nothing in sight unseals it.
+    /// Whether sealed pods of a workload count as Ready, so that a budget lets a drain go on to the next one.
+    /// Source: <https://developer.hashicorp.com/vault/api-docs/system/health>
+    pub(super) fn is_ready_when_sealed(&self, workload: WorkloadRef<'_>) -> bool {
+        let passes = |probe: &Probe| match probe.action.as_ref().map(|action| &action.value) {
+            Some(Action::HttpGet { path, .. }) => path.known().is_some_and(|it| it.contains("sealedcode=2")),
+            other => matches!(other, Some(Action::TcpSocket { .. })),
+        };
+        self.starts_sealed(workload) && self.containers(workload).all(|it| it.readiness.as_deref().is_none_or(passes))
+    }
+
+    /// Whether a workload is a server of Vault or OpenBao, and nothing in sight unseals it.
     /// Source: <https://developer.hashicorp.com/vault/docs/concepts/seal>
     fn starts_sealed(&self, workload: WorkloadRef<'_>) -> bool {
         let is_server = |it: ContainerRef<'_>| {
@@ -88,9 +101,7 @@ impl Cluster<'_> {
                     .flat_map(|(_, text)| text.lines())
                     .any(|it| it.trim_start().starts_with("seal \""))
         };
-        self.containers(workload).any(is_server)
-            && self.strategy_of(workload) != StrategyKind::OnDelete
-            && !self.containers(workload).any(unseals)
+        self.containers(workload).any(is_server) && !self.containers(workload).any(unseals)
     }
 
     /// Whether each update of a workload deletes data with the old pod, or puts a second server on them.
@@ -117,11 +128,20 @@ impl Cluster<'_> {
             || self.keeps_data_in_memory(workload)
             || workload.is_long_running() && self.may_lose_files(workload)
             || self.store_of(workload).is_some_and(|store| {
-                // The pods of a Deployment hardly ever copy their data from one another.
-                let is_for_itself = !store.expendable && workload.is_replicated() && !workload.is_stateful();
+                let is_for_itself = !store.expendable && workload.is_replicated() && !self.gets_data_back(workload);
                 (matches!(store.data, Data::Nowhere(_)) || only_keeps_records(workload))
                     && (is_for_itself || self.may_be_one_pod(workload))
             })
+    }
+
+    /// Whether a member that comes back empty gets its data from the others. The pods of a Deployment hardly ever do, and etcd
+    /// refuses one that it knows already.
+    /// Source: <https://etcd.io/docs/v3.5/op-guide/runtime-configuration/#replace-a-failed-machine>
+    fn gets_data_back(&self, workload: WorkloadRef<'_>) -> bool {
+        workload.is_stateful()
+            && self.keeps_copies(workload)
+            && !self.spares_no_copy(workload)
+            && !self.containers(workload).any(|it| it.image_name() == Some("etcd"))
     }
 
     /// Whether a second pod of a workload would have other data than the first, and seem to be its copy.
@@ -139,15 +159,14 @@ impl Cluster<'_> {
 
     /// Whether the pods of a workload may have data that nobody else has, and no place for them that outlives them.
     pub(super) fn may_lose_files(&self, workload: WorkloadRef<'_>) -> bool {
-        let has_uploads = || {
-            self.containers(workload).filter_map(|it| it.container.image_name()).any(|it| WITH_UPLOADS.contains(&it))
+        let runs = |images: &[&str]| {
+            self.containers(workload).filter_map(|it| it.container.image_name()).any(|it| images.contains(&it))
         };
         let has_state = || self.sign_of_state(workload).is_some();
         // Overlays that cannot be built may leave the number as it is written.
         let pods = self.replicas_of(workload).lowest.or(workload.replicas.or(1));
         let is_alone = pods.is_none_or(|pods| pods == 1) && !workload.is_per_node();
-        // The members of a StatefulSet get theirs back from one another.
-        let has_no_copy = || is_alone || !workload.is_stateful() && has_state();
+        let has_no_copy = || is_alone || has_state() && !self.gets_data_back(workload);
         let has_no_place = || !self.has_data(workload) || only_keeps_records(workload);
         let is_lost = |mount: &Mount| {
             let may_be_for_data = speaks_of(mount, OF_DATA)
@@ -156,12 +175,13 @@ impl Cluster<'_> {
             may_be_for_data && has_no_copy()
                 || is_alone && speaks_of(mount, OF_OWN_FILES) && !speaks_of(mount, &["cache", "static", "tmp"])
                 || speaks_of(mount, OF_QUEUES)
+                || !workload.is_per_node() && speaks_of(mount, &["data", "tmpdata"]) && runs(SHIPPERS)
         };
         self.template_of(workload).is_some_and(|pod| temporary_mounts(pod).any(is_lost))
             || is_alone
                 && self.autoscalers_of(workload).next().is_none()
                 && has_no_place()
-                && (has_state() || has_uploads())
+                && (has_state() || runs(WITH_UPLOADS))
             || self.containers(workload).filter_map(|it| it.container.named_image()).any(queues_mail) && has_no_place()
     }
 }

@@ -3,7 +3,9 @@
 use super::stalls::with_step;
 use crate::cluster::numbers::arithmetic::{Round, resolve};
 use crate::cluster::numbers::countable::is_counted;
-use crate::cluster::{BudgetNumbers, Cluster, Floor, Limit, Matched, Of, StrategyKind, Uncountable, WorkloadRef};
+use crate::cluster::{
+    BudgetNumbers, Cluster, DEFAULT_GRACE_PERIOD, Floor, Limit, Matched, Of, StrategyKind, Uncountable, WorkloadRef,
+};
 use crate::model::{Amount, Budget, Selector, Spanned, WorkloadKind};
 use crate::repair::Repair;
 
@@ -12,6 +14,12 @@ pub(crate) const FOR_MINIMUM: &str = " in place of `minAvailable`";
 
 /// How values take back the `minAvailable` of a chart, behind what they write in its place.
 pub(crate) const NO_MINIMUM: &str = " and `minAvailable: null`";
+
+/// Whether the pods of a workload hold jobs, queries or calls, by a part of its name.
+fn is_busy(workload: WorkloadRef<'_>) -> bool {
+    const BUSY: &[&str] = &["coturn", "executor", "jvb", "runner", "runners", "taskmanager", "trino"];
+    workload.object.name().split('-').any(|part| BUSY.contains(&part))
+}
 
 impl Cluster<'_> {
     /// What to write for a budget that allows no eviction at some number of pods.
@@ -65,6 +73,9 @@ impl Cluster<'_> {
                 "first save its data and keep them on a volume, then write {amount}: so far they go with the pod"
             );
         }
+        if let Some(condition) = self.condition_for_evictions(budget) {
+            return format!("write {amount}, once {condition}");
+        }
         match only.and_then(|only| Some((self.more_pods(budget, only)?, only.workload))) {
             Some((more, workload)) => {
                 // What nobody calls looks for its work by itself.
@@ -96,6 +107,19 @@ impl Cluster<'_> {
             }
             None => format!("write {amount}: that never blocks"),
         }
+    }
+
+    /// What has to be so before a budget lets pods go that it holds for a reason.
+    pub fn condition_for_evictions(&self, budget: Of<'_, Budget>) -> Option<&'static str> {
+        self.workloads_of_budget(budget).find_map(|workload| {
+            let has_no_time = || self.grace_of(workload).is_some_and(|it| it.seconds <= DEFAULT_GRACE_PERIOD);
+            if budget.blocks_always() && is_busy(workload) && has_no_time() {
+                Some("its pods finish their work within `terminationGracePeriodSeconds`: an eviction cuts off the rest")
+            } else {
+                self.is_ready_when_sealed(workload)
+                    .then_some("a sealed pod is not Ready: else drains go on until all of them are sealed")
+            }
+        })
     }
 
     /// What follows a `maxUnavailable` that is advised for a budget: one with both amounts is refused.
@@ -216,11 +240,9 @@ impl Cluster<'_> {
 
     /// Whether an eviction may cost the pods of a workload more than requests: work that takes long, or what they keep.
     pub fn minds_eviction(&self, workload: WorkloadRef<'_>) -> bool {
-        /// What holds jobs, queries or calls, by a part of its name.
-        const BUSY: &[&str] = &["coturn", "executor", "runner", "runners", "taskmanager", "trino"];
         self.grace_of(workload).is_some_and(|grace| grace.seconds > self.thresholds.autoscaler_grace_limit)
             || workload.takes_work()
-            || workload.object.name().split('-').any(|part| BUSY.contains(&part))
+            || is_busy(workload)
             || self.may_need_turns(workload)
     }
 

@@ -15,6 +15,11 @@ impl Cluster<'_> {
         step: String,
         repair: Option<Repair>,
     ) -> (String, Option<Repair>) {
+        let step = if self.hook_may_cost_data(container) {
+            format!("it has never run: if it may do so at every stop, with these data, {step}")
+        } else {
+            step
+        };
         let Some((words, meant)) = self.ineffective(container).and_then(|why| self.meant_hook(container, why)) else {
             return (step, repair);
         };

@@ -71,6 +71,10 @@ impl Cluster<'_> {
         if container.words().flatten().any(|word| word == "rundex") {
             return format!("only if `argocd-cm` has a `dex.config`, without which it opens no port, {add}");
         }
+        if self.only_listens_when_active(container) {
+            let harm = "rolling updates and budgets would wait for the others for ever";
+            return format!("only the active pod opens its port, and {harm}: if you need neither, {add}");
+        }
         // Up to version 6, Elasticsearch may run without its port for clients.
         if container.env.iter().any(|it| it.name == "http.enabled" && it.value.as_deref() == Some("false")) {
             return format!("{add}, such as `tcpSocket: {{port: 9300}}`: its HTTP is switched off");

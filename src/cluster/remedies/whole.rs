@@ -46,6 +46,21 @@ impl Cluster<'_> {
         })
     }
 
+    /// Whether each update of a workload stops a pod before it starts the next one of that name.
+    pub fn replaces_in_place(&self, workload: WorkloadRef<'_>) -> bool {
+        workload.is_stateful() && self.strategy_of(workload) != StrategyKind::OnDelete
+    }
+
+    /// What takes the only pod of a workload away, as the subject of a sentence. Other kinds start the new pod first, or say
+    /// elsewhere that they do not.
+    pub fn what_stops_only_pod(&self, workload: WorkloadRef<'_>) -> &'static str {
+        if self.replaces_in_place(workload) {
+            "each update, and a drained or lost node,"
+        } else {
+            "a drained or lost node"
+        }
+    }
+
     /// Whether something is a bare Pod or a Job: once it exists, the API server refuses nearly any change of its pod.
     pub(crate) fn is_unchangeable(&self, subject: Subject) -> bool {
         let workload = subject.object().and_then(|id| self.workload(id));

@@ -5,21 +5,23 @@ use crate::lint::{File, locate};
 use crate::report::Diagnostic;
 use crate::source::{Role, STDIN, SourceId};
 
-/// Makes an info of each finding in a copy: nobody can create it as it is. Who pipes objects in, or asks about a single file
+/// Makes an info without a fix of each finding in a copy: nobody can create it as it is. Who pipes objects in, or asks about a single file
 /// with a list of them, asks about the cluster.
 pub(super) fn settle(diagnostics: &mut [Diagnostic], files: &[Option<&File>]) {
     let is_focus = |file: &&&File| file.source.role == Role::Focus;
     let is_alone = files.iter().flatten().filter(is_focus).nth(1).is_none();
     let file = |id: SourceId| files.get(id.0 as usize).copied().flatten().filter(|file| file.source.path != STDIN);
-    for diagnostic in diagnostics.iter_mut().filter(|it| it.severity > Severity::Info && it.built.is_none()) {
+    for diagnostic in diagnostics.iter_mut().filter(|it| it.built.is_none()) {
         let place = diagnostic.finding.span;
         let object = file(place.source).and_then(|file| locate::object_at(file, place));
         let Some(version) = object.and_then(|object| object.live()?.version) else { continue };
         if diagnostic.is_live && is_alone {
             continue;
         }
-        diagnostic.severity = Severity::Info;
-        let message = "a copy from a cluster: with this line nobody can create it".to_owned();
-        diagnostic.finding.related.push(Label { span: version, message });
+        diagnostic.drop_repair();
+        if std::mem::replace(&mut diagnostic.severity, Severity::Info) > Severity::Info {
+            let message = "a copy from a cluster: with this line nobody can create it".to_owned();
+            diagnostic.finding.related.push(Label { span: version, message });
+        }
     }
 }

@@ -18,7 +18,15 @@ pub(in crate::cluster::relations) fn resembles(a: &str, b: &str) -> bool {
         rest.is_some_and(is_version) || says_more(long, short)
     };
     let slip = a.len().min(b.len()) >= SHORTEST && strsim::osa_distance(a, b) <= FURTHEST && !are_siblings(a, b);
+    let is_of_usual_word = |usual: &str, other: &str| GENERIC.contains(&usual) && is_short_slip(usual, other);
+    let slip = slip || is_of_usual_word(a, b) || is_of_usual_word(b, a) || lacks_letter(a, b) || lacks_letter(b, a);
     without_digits(a) != without_digits(b) && (slip || part(a, b) || part(b, a))
+}
+
+/// Whether a word of four letters is another one without a letter in its middle. At either end it makes another word: `oauth`.
+fn lacks_letter(short: &str, long: &str) -> bool {
+    let is_inside = !long.starts_with(short) && !long.ends_with(short);
+    short.len() == 4 && long.len() == 5 && is_inside && typing_mistakes(short, long) == 1
 }
 
 /// A name without a first or last word that only says of which kind its object is.
@@ -108,6 +116,7 @@ mod tests {
         assert!(!resembles("worker-1", "worker-2"));
         assert!(!resembles("leader", "follower"));
         assert!(!resembles("web", "db"));
+        assert!(resembles("wbe", "web") && resembles("rdis", "redis") && !resembles("auth", "oauth"));
         for (one, other) in [("shop-us", "shop-eu"), ("redis-a", "redis-b"), ("db-east", "db-west")] {
             assert!(!resembles(one, other), "{one}");
         }
