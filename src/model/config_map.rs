@@ -71,6 +71,7 @@ const WORDS: &[&str] = &[
     "nats.conf",
     "nats-server.conf",
     "retry_join",
+    "high-availability",
     "storage \"consul\"",
     "storage \"raft\"",
     "server.2=",

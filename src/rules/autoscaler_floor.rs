@@ -27,8 +27,11 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
             // An autoscaler that never had to add a pod proves nothing.
             help = format!("if several may run at once, {help}");
         }
-        // No pod at night is a choice, and so is one pod for what is there to be tried.
-        if minimum == 0 && written.is_some() || cluster.purpose_of(workload.object) != Purpose::Use {
+        // No pod at night is a choice, and so is one pod for what is there to be tried, or has data of its own.
+        if minimum == 0 && written.is_some()
+            || cluster.purpose_of(workload.object) != Purpose::Use
+            || cluster.keeps_data(workload)
+        {
             repair = None;
         }
         if cluster.lacks_budget(workload) {

@@ -90,6 +90,7 @@ fn finding(cluster: &Cluster, container: ContainerRef<'_>, harm: &str) -> Findin
         Some(Ineffective::NoSuchCommand { command }) => format!("there is no program `{command}`, so "),
         Some(Ineffective::NotExecutable { file }) => format!("`{file}` has no mode to run it by its name, so "),
         Some(Ineffective::SyntaxError) => "no shell can read its script, so ".to_owned(),
+        _ if container.has_probe_for_hook() => "it only asks what a probe asks, so ".to_owned(),
         _ => String::new(),
     };
     let does = match cluster.hook_of(container) {

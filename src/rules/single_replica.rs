@@ -4,15 +4,13 @@ use crate::repair::Repair;
 
 pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
     for workload in cluster.workloads() {
+        let replicas = cluster.replicas_of(workload);
+        if replicas.lowest != Some(1) || !workload.is_replicated() || cluster.has_running_peer(workload) {
+            continue;
+        }
         let exposed_by = cluster.exposure_of(workload).map(|exposure| exposure.service);
         let Some(service) = exposed_by.or_else(|| cluster.looked_up_by(workload)) else { continue };
-        let replicas = cluster.replicas_of(workload);
-        let is_ours = workload.is_replicated() && !cluster.is_written_by_program(workload);
-        if replicas.lowest != Some(1)
-            || !is_ours
-            || cluster.has_running_peer(workload)
-            || cluster.may_have_unread_peer(workload)
-        {
+        if cluster.is_written_by_program(workload) || cluster.may_have_unread_peer(workload) {
             continue;
         }
         // The autoscaler or the field that just misses it is the one to mend.

@@ -522,8 +522,11 @@ fn the_only_public_pod_in_production_counts_where_most_others_are_guarded() {
 #[test]
 fn what_chainsaw_tests_with_is_not_in_use() {
     let test = "apiVersion: chainsaw.kyverno.io/v1alpha1\nkind: Test\nmetadata: {name: inject}\n";
-    for (path, severity) in [("k8s/web/chainsaw-test.yaml", "info"), ("k8s/chainsaw-test.yaml", "warning")] {
-        assert_eq!(missing_delay("", (path, test))["severity"], severity, "{path}");
+    let tide = TIDE.replace("lifecycle", "# lifecycle").replace("'true'", "'false'");
+    for (folder, has_fix) in [("test-policy/inject", false), ("apps/web", true)] {
+        let [own, other] = ["tide", "chainsaw-test"].map(|name| format!("{folder}/{name}.yaml"));
+        let finding = first_finding("missing-prestop-delay", &[(&own, &tide), (&other, test)]);
+        assert_eq!((&finding["severity"], finding["fix"].is_object()), (&"info".into(), has_fix), "{folder}");
     }
 }
 

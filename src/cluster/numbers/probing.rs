@@ -9,8 +9,7 @@ use crate::cluster::platform::data::{self, QUICK_STARTERS, holds};
 use crate::cluster::platform::image::stands_aside;
 use crate::cluster::{Cluster, ContainerRef};
 use crate::hook::{self, Handler, Variable};
-use crate::model::{Action, ContainerPort, Field, PortRef, Probe, Spanned};
-use crate::source::Span;
+use crate::model::{Action, ContainerPort, Field, PortRef, Probe};
 
 /// Source: kubernetes `pkg/apis/core/v1/defaults.go`, `SetDefaults_Probe`: for 0 as well.
 const DEFAULT_PERIOD: i64 = 10;
@@ -228,11 +227,10 @@ impl ContainerRef<'_> {
         a.action.as_ref().zip(b.action.as_ref()).is_some_and(|(a, b)| self.is_same_action(&a.value, &b.value))
     }
 
-    /// The probe whose request its preStop hook repeats.
-    pub fn probe_like_hook(&self) -> Option<Span> {
-        let hook = self.pre_stop()?;
-        let mut actions = self.container.probes().filter_map(|probe| probe.action.as_ref());
-        actions.find(|action| self.is_same_action(&action.value, hook)).map(Spanned::place)
+    /// Whether its preStop hook repeats the request of a probe, whose answer takes no time.
+    pub fn has_probe_for_hook(&self) -> bool {
+        let Some(hook @ Action::HttpGet { .. }) = self.pre_stop() else { return false };
+        self.container.probes().filter_map(|probe| probe.action.as_ref()).any(|it| self.is_same_action(&it.value, hook))
     }
 
     fn is_same_action(&self, a: &Action, b: &Action) -> bool {

@@ -248,9 +248,12 @@ impl Cluster<'_> {
             if self.hook_asks_another(container) || self.hook_asks_nobody(container) {
                 continue;
             }
-            let Some(hook) = self.evaluate(container).filter(|hook| !self.is_filled_in(hook, workload)) else {
+            let Some(mut hook) = self.evaluate(container).filter(|hook| !self.is_filled_in(hook, workload)) else {
                 continue;
             };
+            if container.has_probe_for_hook() {
+                hook.delay.upper = Some(Duration::ZERO);
+            }
             let known = self.has(Feature::NativeSleep) || !matches!(container.pre_stop(), Some(Action::Sleep { .. }));
             let hook = if known { hook } else { hook.failing(Ineffective::NotInKubernetes) };
             hooks.push((container.index, self.in_place(hook, template, container)));

@@ -122,7 +122,7 @@ fn waits_in_the_end(words: &[&str]) -> bool {
     let for_good =
         days > Some(30) || ["sleep infinity", "sleep inf", "tail -f /dev/null", "/pause", "pause"].contains(&last);
     let stays = |command: &&str| command.split_whitespace().any(|word| STARTERS.contains(&word) || word.ends_with('&'));
-    let waits = for_good || last.starts_with("sleep ") && work.iter().copied().all(only_talks);
+    let waits = for_good || last.starts_with("sleep ") && work.iter().all(|it| it.starts_with("echo "));
     flag.starts_with('-') && flag.ends_with('c') && waits && commands.len() > 1 && !work.iter().any(stays)
 }
 
@@ -130,7 +130,9 @@ fn waits_in_the_end(words: &[&str]) -> bool {
 fn before_idle_loop<'c>(commands: &'c [&'c str]) -> Option<&'c [&'c str]> {
     let (work, rest) = commands.split_at(commands.iter().rposition(|it| ["while true", "while :"].contains(it))?);
     let body = rest.iter().skip(1).filter(|it| **it != "do").map(|it| it.trim_start_matches("do "));
-    let mut body = body.filter(|it| !only_talks(it)).peekable();
+    // Whoever starts a server in front of such a loop likes to let it tell that it lives.
+    let may_talk = work.iter().copied().all(only_talks);
+    let mut body = body.filter(|it| !(may_talk && only_talks(it))).peekable();
     (body.peek().is_some() && body.all(|it| it.starts_with("sleep "))).then_some(work)
 }
 

@@ -1,5 +1,7 @@
 //! Which Services and ports are for those who collect metrics, and not for clients.
 
+use std::cell::LazyCell;
+
 use foldhash::{HashMap, HashSet};
 
 use super::exposure::declared;
@@ -7,7 +9,17 @@ use super::select::{Match, matches};
 use crate::cluster::numbers::sibling::is_for_work;
 use crate::cluster::platform::workers::{is_called_a_worker, only_fetches};
 use crate::cluster::{Cluster, ContainerRef, Of, WorkloadRef};
-use crate::model::{Body, Object, PortRef, Selector, Service, ServiceMonitor, ServicePort};
+use crate::model::{Body, EnvVar, Object, PortRef, Selector, Service, ServiceMonitor, ServicePort};
+
+/// Whether a variable has a name as that of a host: `postgres://shop@db/orders`, `db:5432`, or all of `DB_HOST`.
+fn is_address(variable: &EnvVar, name: &str) -> bool {
+    let Some(value) = variable.value.as_deref() else { return false };
+    let mut hosts = value.split(',').map(|it| it.rsplit("://").next().unwrap_or(it).rsplit('@').next().unwrap_or(it));
+    hosts.any(|host| {
+        let is_host = value.contains(':') || variable.name.contains("HOST");
+        is_host && host.split([':', '/']).next().is_some_and(|host| host.split('.').take(2).any(|part| part == name))
+    })
+}
 
 impl Cluster<'_> {
     /// Whether nobody asks a Service but who collects metrics.
@@ -120,18 +132,31 @@ impl Cluster<'_> {
             && !self.is_called(service)
     }
 
-    /// The headless Service by whose name other workloads find the pods of a StatefulSet.
+    /// The headless Service by whose address other workloads find the pods of a StatefulSet.
     pub fn looked_up_by<'c>(&'c self, workload: WorkloadRef<'c>) -> Option<Of<'c, Service>> {
-        let is_asked =
-            |it: &Of<'c, Service>| it.is_headless() && self.client_ports(*it).next().is_some() && self.is_called(*it);
+        let is_asked = |service: &Of<'c, Service>| {
+            let has_address = |caller: WorkloadRef<'_>| {
+                let mut variables = self.containers(caller).flat_map(|it| &it.container.env);
+                self.share_namespace(caller.object, service.object)
+                    && variables.any(|it| is_address(it, service.object.name()))
+            };
+            service.is_headless()
+                && self.client_ports(*service).next().is_some()
+                && self.callers_of(*service).filter_map(|id| self.workload(id)).any(has_address)
+        };
         (workload.is_stateful() && !self.only_waits(workload)).then(|| self.services_of(workload).find(is_asked))?
     }
 
     /// Whether a container is told the name of a Service that leads to others, as in `http://shop:8080`.
     fn is_called(&self, service: Of<'_, Service>) -> bool {
-        let behind: HashSet<u32> = self.workloads_of_service(service).map(|workload| workload.id).collect();
+        self.callers_of(service).next().is_some()
+    }
+
+    /// The workloads of such containers.
+    fn callers_of<'c>(&'c self, service: Of<'c, Service>) -> impl Iterator<Item = u32> {
+        let behind = LazyCell::new(move || self.workloads_of_service(service).map(|it| it.id).collect::<HashSet<_>>());
         let callers = self.callers.get_or_init(|| self.find_callers()).get(service.object.name());
-        callers.into_iter().flatten().any(|id| !behind.contains(id))
+        callers.into_iter().flatten().copied().filter(move |id| !behind.contains(id))
     }
 
     fn find_callers(&self) -> HashMap<String, Vec<u32>> {
@@ -166,10 +191,11 @@ impl Cluster<'_> {
         let by_annotation = annotations.value("prometheus.io/scrape") == Some("true")
             && annotated.is_some_and(|wanted| number(port) == Some(wanted) || target == Some(PortRef::Number(wanted)));
         let is_meant = |monitor: &ServiceMonitor| {
+            let is_target = |it: &PortRef| matches!(it, PortRef::Number(number) if !USUAL.contains(number));
             !name.is_empty() && monitor.ports.iter().any(|port| port == name)
-                || target.as_ref().is_some_and(|target| {
-                    monitor.targets.contains(target) && !matches!(target, PortRef::Number(it) if USUAL.contains(it))
-                })
+                || target
+                    .as_ref()
+                    .is_some_and(|it| is_target(it) && monitor.targets.contains(it) && !self.is_called(service))
         };
         by_annotation || self.monitors_of(service).any(is_meant) || self.leads_to_insiders(service, port)
     }

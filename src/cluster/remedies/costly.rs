@@ -11,9 +11,9 @@ use crate::repair::Repair;
 const OF_DATA: &[&str] = &["data", "db", "storage", "uploads"];
 
 /// The same for what is yet to be sent, of which no other pod has a copy.
-const OF_QUEUES: &[&str] = &["buffer", "buffers", "outbox", "overflow", "queue", "spool"];
+const OF_QUEUES: &[&str] = &["outbox", "overflow", "queue", "spool"];
 
-/// Images whose data are such a queue.
+/// Images whose data and buffers are such a queue.
 const SHIPPERS: &[&str] = &["fluentd", "logstash", "vector", "vmagent"];
 
 /// The same where the only pod has them; several mostly share such files elsewhere.
@@ -34,7 +34,7 @@ const WIPES: &[&str] = &["db:drop", "db:reset", "db:wipe", "migrate reset", "mig
 const OF_RECORDS: &[&str] = &["/backup", "/backups", "/dumps"];
 
 /// Words in the images of mail servers, which queue what they have accepted in files.
-const MAIL_SERVERS: &[&str] = &["exim", "exim4", "haraka", "mailserver", "opensmtpd", "postfix", "smtp"];
+const MAIL_SERVERS: &[&str] = &["exim", "exim4", "haraka", "mailserver", "opensmtpd", "postfix"];
 
 impl Cluster<'_> {
     /// Why the update that a repair starts is left to a person.
@@ -82,7 +82,10 @@ impl Cluster<'_> {
             Some(Action::HttpGet { path, .. }) => path.known().is_some_and(|it| it.contains("sealedcode=2")),
             other => matches!(other, Some(Action::TcpSocket { .. })),
         };
-        self.starts_sealed(workload) && self.containers(workload).all(|it| it.readiness.as_deref().is_none_or(passes))
+        self.starts_sealed(workload)
+            && self.replicas_of(workload).lowest > Some(1)
+            && !self.keeps_data_in_memory(workload)
+            && self.containers(workload).all(|it| it.readiness.as_deref().is_none_or(passes))
     }
 
     /// Whether a workload is a server of Vault or OpenBao, and nothing in sight unseals it.
@@ -159,8 +162,13 @@ impl Cluster<'_> {
 
     /// Whether the pods of a workload may have data that nobody else has, and no place for them that outlives them.
     pub(super) fn may_lose_files(&self, workload: WorkloadRef<'_>) -> bool {
-        let runs = |images: &[&str]| {
-            self.containers(workload).filter_map(|it| it.container.image_name()).any(|it| images.contains(&it))
+        let has_uploads = || {
+            self.containers(workload).filter_map(|it| it.container.image_name()).any(|it| WITH_UPLOADS.contains(&it))
+        };
+        let is_of_shipper = |mount: &Mount| {
+            let mut shippers =
+                self.containers(workload).filter(|it| it.image_name().is_some_and(|it| SHIPPERS.contains(&it)));
+            shippers.any(|it| it.mounts.iter().any(|own| std::ptr::eq(own, mount)))
         };
         let has_state = || self.sign_of_state(workload).is_some();
         // Overlays that cannot be built may leave the number as it is written.
@@ -175,13 +183,15 @@ impl Cluster<'_> {
             may_be_for_data && has_no_copy()
                 || is_alone && speaks_of(mount, OF_OWN_FILES) && !speaks_of(mount, &["cache", "static", "tmp"])
                 || speaks_of(mount, OF_QUEUES)
-                || !workload.is_per_node() && speaks_of(mount, &["data", "tmpdata"]) && runs(SHIPPERS)
+                || !workload.is_per_node()
+                    && speaks_of(mount, &["buffer", "buffers", "data", "tmpdata"])
+                    && is_of_shipper(mount)
         };
         self.template_of(workload).is_some_and(|pod| temporary_mounts(pod).any(is_lost))
             || is_alone
                 && self.autoscalers_of(workload).next().is_none()
                 && has_no_place()
-                && (has_state() || runs(WITH_UPLOADS))
+                && (has_state() || has_uploads())
             || self.containers(workload).filter_map(|it| it.container.named_image()).any(queues_mail) && has_no_place()
     }
 }
@@ -204,7 +214,8 @@ fn only_keeps_records(workload: WorkloadRef<'_>) -> bool {
 }
 
 fn queues_mail(image: &str) -> bool {
-    Image::parse(image).name.split(['-', '_']).any(|word| MAIL_SERVERS.contains(&word))
+    let name = Image::parse(image).name;
+    name.split(['-', '_']).any(|word| MAIL_SERVERS.contains(&word)) || name.trim_end_matches("-relay").ends_with("smtp")
 }
 
 /// Where the containers of a pod may write to a volume that ends with it.

@@ -35,6 +35,7 @@ impl Cluster<'_> {
             None => return self.advise_delay(container, delay, Step::Add),
             // That handler never works, so there is nothing in it to keep.
             Some(Action::TcpSocket { .. }) => return self.advise_delay(container, delay, Step::Replace),
+            Some(_) if container.has_probe_for_hook() => return self.advise_delay(container, delay, Step::Replace),
             Some(Action::Sleep { .. }) if !self.has(Feature::NativeSleep) => {
                 return self.advise_delay(container, delay, Step::Replace);
             }
@@ -52,11 +53,6 @@ impl Cluster<'_> {
             None => hook,
         };
         self.with_siblings(advice, container, delay)
-    }
-
-    /// The same where nothing is to be kept of its hook.
-    pub fn delay_in_place_of_hook(&self, container: ContainerRef<'_>) -> String {
-        self.advise_delay(container, self.due_delay(container), Step::Replace)
     }
 
     /// The same for a delay that must not be shorter than another one.

@@ -113,7 +113,8 @@ impl Cluster<'_> {
     pub fn condition_for_evictions(&self, budget: Of<'_, Budget>) -> Option<&'static str> {
         self.workloads_of_budget(budget).find_map(|workload| {
             let has_no_time = || self.grace_of(workload).is_some_and(|it| it.seconds <= DEFAULT_GRACE_PERIOD);
-            if budget.blocks_always() && is_busy(workload) && has_no_time() {
+            let only_works = || self.exposure_of(workload).is_none() || !workload.object.name().contains("api");
+            if budget.blocks_always() && is_busy(workload) && only_works() && has_no_time() {
                 Some("its pods finish their work within `terminationGracePeriodSeconds`: an eviction cuts off the rest")
             } else {
                 self.is_ready_when_sealed(workload)

@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use super::GRACE;
 use crate::cluster::{Cluster, ContainerRef, whole_seconds};
-use crate::hook::{Hook, behind_delay};
+use crate::hook::{Hook, Ineffective, behind_delay};
 use crate::repair::Repair;
 
 impl Cluster<'_> {
@@ -15,8 +15,12 @@ impl Cluster<'_> {
         step: String,
         repair: Option<Repair>,
     ) -> (String, Option<Repair>) {
-        let step = if self.hook_may_cost_data(container) {
-            format!("it has never run: if it may do so at every stop, with these data, {step}")
+        let runs_more = matches!(
+            self.ineffective(container),
+            Some(Ineffective::ShellSyntaxWithoutShell { .. } | Ineffective::SplitScript { .. })
+        );
+        let step = if runs_more && self.hook_may_cost_data(container) {
+            format!("if all of it may run at every stop without harm to the pod's data, {step}")
         } else {
             step
         };

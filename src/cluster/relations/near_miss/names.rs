@@ -19,7 +19,7 @@ pub(in crate::cluster::relations) fn resembles(a: &str, b: &str) -> bool {
     };
     let slip = a.len().min(b.len()) >= SHORTEST && strsim::osa_distance(a, b) <= FURTHEST && !are_siblings(a, b);
     let is_of_usual_word = |usual: &str, other: &str| GENERIC.contains(&usual) && is_short_slip(usual, other);
-    let slip = slip || is_of_usual_word(a, b) || is_of_usual_word(b, a) || lacks_letter(a, b) || lacks_letter(b, a);
+    let slip = slip || is_of_usual_word(a, b) || is_of_usual_word(b, a);
     without_digits(a) != without_digits(b) && (slip || part(a, b) || part(b, a))
 }
 
@@ -44,7 +44,8 @@ pub(super) fn is_other_way(service: &str, workload: &str) -> bool {
 
 /// Whether an object asks for a short word with a slip in it, and is called after the word without.
 pub(in crate::cluster::relations) fn is_slip_for(object: &Object, wanted: &str, actual: &str) -> bool {
-    is_short_slip(wanted, actual) && object.name().split('-').any(|word| word == actual)
+    (is_short_slip(wanted, actual) || lacks_letter(wanted, actual))
+        && object.name().split('-').any(|word| word == actual)
 }
 
 /// Whether a short word is another one with two letters swapped, with one doubled, or in the plural. With any other letter
@@ -103,7 +104,7 @@ pub(super) fn is_misspelled(a: &str, b: &str) -> bool {
 
 #[cfg(test)]
 mod tests {
-    use super::{is_short_slip, resembles};
+    use super::{is_short_slip, lacks_letter, resembles};
 
     #[test]
     fn slips_are_told_from_siblings() {
@@ -116,7 +117,8 @@ mod tests {
         assert!(!resembles("worker-1", "worker-2"));
         assert!(!resembles("leader", "follower"));
         assert!(!resembles("web", "db"));
-        assert!(resembles("wbe", "web") && resembles("rdis", "redis") && !resembles("auth", "oauth"));
+        assert!(resembles("wbe", "web") && !resembles("cart", "chart"));
+        assert!(lacks_letter("rdis", "redis") && !lacks_letter("auth", "oauth"));
         for (one, other) in [("shop-us", "shop-eu"), ("redis-a", "redis-b"), ("db-east", "db-west")] {
             assert!(!resembles(one, other), "{one}");
         }

@@ -85,7 +85,7 @@ impl Purposes {
                     parts_of_course.insert(first);
                 }
             }
-            if file == "chainsaw-test.yaml" && !folders.is_empty() {
+            if file == "chainsaw-test.yaml" && (folders.contains("test") || folders.contains("chainsaw")) {
                 of_tests.insert(Arc::clone(&last.0));
             }
             let name = *names.entry(file).or_insert_with(|| Name::of(file));
