@@ -35,6 +35,7 @@
 - {name: sftp, port: 22, source: "https://man.openbsd.org/sftp"}
 - {name: smb, port: 445, source: "https://www.iana.org/assignments/service-names-port-numbers"}
 - {name: smtp, port: 25, source: "https://www.iana.org/assignments/service-names-port-numbers"}
+- {name: mail, port: 1025, source: "https://mailpit.axllent.org/docs/configuration/smtp/"}
 - {name: smtps, port: 465, source: "https://www.rfc-editor.org/rfc/rfc8314#section-7.3"}
 - {name: ssh, port: 22, source: "https://www.iana.org/assignments/service-names-port-numbers"}
 - {name: stomp, port: 61613, source: "https://www.rabbitmq.com/docs/stomp"}

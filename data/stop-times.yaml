@@ -7,15 +7,16 @@
 # time         where it is told the time: `flags`, `variables`, and `keys` of its files with all that is above them
 # usual        how many seconds it waits where it is told nothing, and only then saves what is unfinished
 # delay        where it is told to wait before that time begins; no_delay  where that is switched off, by the value `is`
-# unless       where it is told not to wait at all, by the value `is`
+# unless       where it is told not to wait at all, by the value `is`, which may be the `default`
 # profile      where it is told which parts of its files hold, and the `default`
 # profile_key  what stands in front of a key that is for the profile `*`
 # options      variables that hold flags; json  one that holds keys
 # files        the files of mounted ConfigMaps that it reads without being told to, `*` for a profile; folders  where it looks for them
-# instead      flags that name a file in place of these; paths  variables that name files or folders
+# instead      flags and variables that name a file in place of these; paths  variables that name files or folders
+# renamed      where it is told what stands in place of the `default` in the names of these
 # hook         it begins to stop, and waits so long, when the preStop hook tells it by this word; else the time does not matter
 # spelling     of names: `any-case`; `relaxed`, where `.`, `-` and `_` do not matter either; exact, if nothing is said
-# unit         of a number without one: `ms`; seconds, if nothing is said
+# unit         of a number without one: `ms`; seconds, if nothing is said; whole  it reads nothing but such a number
 #
 # Flags count more than `json`, `options`, variables and files, in this order.
 #
@@ -48,11 +49,12 @@
     keys: [spring.lifecycle.timeout-per-shutdown-phase]
   unless: {flags: [--server.shutdown, -Dserver.shutdown], variables: [SERVER_SHUTDOWN], keys: [server.shutdown], is: immediate}
   profile: {flags: [--spring.profiles.active, -Dspring.profiles.active], variables: [SPRING_PROFILES_ACTIVE], keys: [spring.profiles.active]}
-  options: [JDK_JAVA_OPTIONS, JAVA_TOOL_OPTIONS]
+  options: [_JAVA_OPTIONS, JDK_JAVA_OPTIONS, JAVA_TOOL_OPTIONS]
   json: SPRING_APPLICATION_JSON
   files: [application.yaml, application.yml, application.properties, application-*.yaml, application-*.yml, application-*.properties]
   folders: [., ./config, ./config/*]
-  instead: [--spring.config.location, -Dspring.config.location]
+  instead: [--spring.config.location, -Dspring.config.location, SPRING_CONFIG_LOCATION]
+  renamed: {flags: [--spring.config.name, -Dspring.config.name], variables: [SPRING_CONFIG_NAME], default: application}
   paths: [SPRING_CONFIG_LOCATION, SPRING_CONFIG_ADDITIONAL_LOCATION, SPRING_CONFIG_IMPORT]
   spelling: relaxed
   unit: ms
@@ -64,7 +66,7 @@
   no_delay: {flags: [-Dquarkus.shutdown.delay-enabled], variables: [QUARKUS_SHUTDOWN_DELAY_ENABLED], keys: [quarkus.shutdown.delay-enabled], is: "false"}
   profile: {flags: [-Dquarkus.profile], variables: [QUARKUS_PROFILE], keys: [quarkus.profile], default: prod}
   profile_key: "%*."
-  options: [JAVA_OPTS_APPEND, JDK_JAVA_OPTIONS, JAVA_TOOL_OPTIONS]
+  options: [_JAVA_OPTIONS, JAVA_OPTS_APPEND, JDK_JAVA_OPTIONS, JAVA_TOOL_OPTIONS]
   files: [application.yaml, application.yml, application.properties, application-*.properties]
   folders: [./config]
   paths: [QUARKUS_CONFIG_LOCATIONS]
@@ -74,6 +76,7 @@
   runtime: dotnet
   time: {flags: [--shutdownTimeoutSeconds], variables: [ASPNETCORE_SHUTDOWNTIMEOUTSECONDS, DOTNET_SHUTDOWNTIMEOUTSECONDS]}
   spelling: any-case
+  whole: true
   source: https://github.com/dotnet/runtime/blob/main/src/libraries/Microsoft.Extensions.Hosting/src/HostOptions.cs
 # Its own default is `development`, but images for a cluster set `production`.
 - name: Sidekiq
@@ -101,7 +104,7 @@
 - name: Puma
   runs: [puma, rails server, rails s]
   time: {keys: [worker_shutdown_timeout]}
-  unless: {flags: [-w, --workers], keys: [workers], is: "0"}
+  unless: {flags: [-w, --workers], variables: [WEB_CONCURRENCY], keys: [workers], is: "0", default: "0"}
   files: [puma.rb]
   folders: [./config]
   instead: [-C, --config]

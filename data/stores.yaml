@@ -35,7 +35,7 @@
 # source      what happens to the second one, or why there must not be any
 
 - name: PostgreSQL
-  images: [postgres, postgresql, postgis, timescaledb, timescaledb-ha, pgvector, postgresql-repmgr]
+  images: [postgres, postgresql, postgis, timescaledb, timescaledb-ha, pgvector, pgvecto-rs, postgresql-repmgr]
   servers: [postgres, postmaster, pg_ctl, run-postgresql]
   runs_args: true
   port: 5432
@@ -125,7 +125,7 @@
   source: https://dragonflydb.io/faq/how-to-configure-redis-as-persistent-cache
 
 - name: Elasticsearch
-  images: [elasticsearch]
+  images: [elasticsearch, elasticsearch-oss]
   rootless: true
   made_by: [elasticsearch/elasticsearch]
   roles: node.roles

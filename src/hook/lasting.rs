@@ -59,6 +59,7 @@ pub(super) fn holds_script(words: &[String]) -> bool {
         "php" => matches!(arguments, [_, "horizon" | "queue:work", ..]),
         "python" => has("runserver"),
         "rails" => arguments.first() == Some(&"server"),
+        "server" => arguments.is_empty(),
         "rq" => arguments.first() == Some(&"worker") && !has("-b"),
         _ => false,
     };
@@ -76,6 +77,8 @@ mod tests {
             ("cd /app && bundle exec sidekiq && ./tidy", Pid1::Shell, "bundle"),
             ("python3 -m uvicorn app:api\n./tidy", Pid1::Shell, "python3"),
             ("node dist/server.js; ./lock release", Pid1::Shell, "node"),
+            ("./server; ./cleanup", Pid1::Shell, "./server"),
+            ("./server migrate && ./serve", Pid1::DependsOnShell, "./serve"),
             ("./migrate && gunicorn app", Pid1::DependsOnShell, "gunicorn"),
             ("gunicorn --check-config app && ./serve", Pid1::DependsOnShell, "./serve"),
             ("gunicorn -c settings.py app; ./serve", Pid1::DependsOnShell, "./serve"),

@@ -63,7 +63,11 @@ impl InlinePatch {
     pub(crate) fn may_meet_a_fix(&self) -> bool {
         let is_for_orders =
             self.kind.known().is_some_and(|kind| ["HelmRelease", "Kustomization"].contains(&kind.as_str()));
-        !is_for_orders && may_meet_a_fix(&self.patch)
+        // In values these are too common to tell anything.
+        let has_field = ["accessModes", "hostNetwork", "paused", "publishNotReady", "selector"]
+            .iter()
+            .any(|it| self.patch.contains(it));
+        !is_for_orders && (has_field || may_meet_a_fix(&self.patch))
     }
 }
 

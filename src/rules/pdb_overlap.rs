@@ -54,6 +54,6 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
             .because(workload.object.title(), "these pods")
             .help(cluster.overlap_advice(first, second))
             .about(second.subject());
-        out.push(if is_passed_by(workload) { finding.severity(Severity::Warning) } else { finding });
+        out.push(if is_passed_by(workload) { finding.severity(Severity::Info) } else { finding });
     }
 }

@@ -2,7 +2,7 @@
 
 use crate::cluster::platform::stores::{Data, Store};
 use crate::cluster::{BY_CHART, Cluster, Distance, HeldClaim, Of, StrategyKind, WorkloadRef};
-use crate::model::{Amount, Object, PodSpec, PodTemplate, Service, Spanned, Storage, Volume, WorkloadKind};
+use crate::model::{Amount, Container, Object, PodSpec, PodTemplate, Service, Spanned, Storage, Volume, WorkloadKind};
 use crate::source::Span;
 
 /// Whether two pods of a workload may run at once.
@@ -153,6 +153,7 @@ impl Cluster<'_> {
     /// version that changes the database under the old one, or cannot join it.
     pub fn has_reason_for_turns(&self, workload: WorkloadRef<'_>) -> bool {
         self.may_need_turns(workload)
+            || self.has_device(workload)
             || self.keeps_apart(workload).is_some()
             || workload.strategy.has_hooks
             || self.may_mind_old_version(workload)
@@ -361,6 +362,11 @@ impl Cluster<'_> {
         })
     }
 
+    /// Whether the pods of a workload take any device, or a part of one: these run out, too.
+    pub(in crate::cluster) fn has_device(&self, workload: WorkloadRef<'_>) -> bool {
+        self.containers(workload).any(|it| !it.devices.is_empty())
+    }
+
     /// A device that each pod of a workload takes from its node.
     fn device_of<'c>(&'c self, workload: WorkloadRef<'c>) -> Option<&'c Spanned<String>> {
         let spec = &self.template_of(workload)?.spec;
@@ -398,9 +404,13 @@ impl Cluster<'_> {
 
 /// Whether a pod may write to a volume where the next one does.
 pub(super) fn writes(spec: &PodSpec, volume: &Volume) -> bool {
-    let mut mounts = spec.containers.iter().flat_map(|container| &container.mounts);
-    !volume.is_on_every_node()
-        && mounts.any(|mount| mount.volume.as_ref() == volume.name.known() && !mount.read_only && !mount.by_pod)
+    let name = volume.name.known();
+    let by = |container: &Container| {
+        let mut mounts = container.mounts.iter().filter(|mount| mount.volume.as_ref() == name).peekable();
+        let is_raw_device = mounts.peek().is_none() && container.volumes.iter().any(|it| Some(&it.value) == name);
+        is_raw_device || mounts.any(|mount| !mount.read_only && !mount.by_pod)
+    };
+    !volume.is_on_every_node() && spec.containers.iter().chain(&spec.init_containers).any(by)
 }
 
 /// Whether a resource is one of few on a node. Devices that every pod may open are counted in hundreds, and parts of a

@@ -3,7 +3,7 @@
 use super::release::lasting;
 use super::select::{Match, matches};
 use crate::cluster::{Cluster, Of, WorkloadRef};
-use crate::finding::Subject;
+use crate::finding::{Finding, Subject};
 use crate::model::{Body, Labels, Object, Selector};
 
 /// What a finding takes for absent.
@@ -37,6 +37,13 @@ impl Cluster<'_> {
     /// The namespace that is written for what a finding is about.
     pub(crate) fn namespace_of_subject(&self, subject: Subject) -> Option<&str> {
         self.object(subject.object()?)?.namespace()
+    }
+
+    /// The workloads that a finding points to, and those under the budget that it is about.
+    pub(crate) fn workloads_concerned(&self, finding: &Finding) -> impl Iterator<Item = Subject> {
+        let budget = finding.subject.object().and_then(|id| self.budget_of(id));
+        let shown = finding.related.iter().filter_map(|label| self.workload_at(label.span));
+        budget.into_iter().flat_map(|it| self.workloads_of_budget(it)).chain(shown).map(|it| it.subject())
     }
 
     /// Whether another object of that namespace is what is absent.

@@ -5,6 +5,7 @@ use super::purpose::{Purpose, are_other_places, is_of_environment, is_trial, wit
 use crate::cluster::platform::data::{DEMOS, OWNERS, matches};
 use crate::cluster::platform::image::Image;
 use crate::cluster::{Cluster, Distance, WorkloadRef};
+use crate::finding::Subject;
 use crate::model::{Body, Container, Object};
 
 impl Cluster<'_> {
@@ -78,6 +79,12 @@ impl Cluster<'_> {
             || self.is_sketch(workload)
             || self.is_on_own_machine(workload)
             || self.has_way_to_fill_in(workload)
+    }
+
+    /// Whether a workload has no pod, and nothing here gives it one.
+    pub fn is_switched_off(&self, workload: Subject) -> bool {
+        let workload = workload.object().and_then(|id| self.workload(id));
+        workload.is_some_and(|it| self.fixed_replicas(it) == Some(0) && !self.is_woken(it))
     }
 
     fn is_guarded_in_production(&self, workload: WorkloadRef<'_>) -> bool {

@@ -351,7 +351,8 @@ impl Cluster<'_> {
             spec.host_network.is_unknown()
                 || selectors.any(|selector| matches(selector, &template.labels) == Match::Unknown)
         };
-        self.may_need_turns(workload)
+        self.has_device(workload)
+            || self.may_need_turns(workload)
             || self.is_under_quota(workload)
             || self.may_find_no_node(workload)
             || self.counts_on_domains(workload)

@@ -203,7 +203,7 @@ impl Cluster<'_> {
         self.all_autoscalers().find(holds).and_then(|autoscaler| self.workload_of_autoscaler(autoscaler))
     }
 
-    pub(super) fn workload_at(&self, place: Span) -> Option<WorkloadRef<'_>> {
+    pub(in crate::cluster) fn workload_at(&self, place: Span) -> Option<WorkloadRef<'_>> {
         self.workload(self.object_at(place)?.id)
     }
 }

@@ -55,7 +55,8 @@ impl<'w> Fellows<'w> {
         })
     }
 
-    /// Whether the fix of a finding would add a budget that another kustomization has, or let its pods pass a webhook unasked.
+    /// Whether the fix of a finding would add a budget that another kustomization has, select its pods, or let them pass a
+    /// webhook unasked.
     pub(super) fn meet_fix(&self, world: &World, cluster: &Cluster<'_>, (rule, finding): &Found) -> bool {
         let subject = finding.subject;
         match rule.id {
@@ -64,8 +65,24 @@ impl<'w> Fellows<'w> {
             "webhook-blocks-itself" => {
                 cluster.all_workloads().any(|it| self.have(world, cluster, it.subject(), Absent::Pods, |_| true))
             }
+            "pdb-rejected" | "pdb-selects-nothing" => cluster.workloads_concerned(finding).any(|it| {
+                [Absent::Budget, Absent::Pods].into_iter().any(|kind| self.may_supply(world, cluster, it, kind))
+            }),
+            "service-selects-nothing" => {
+                cluster.workloads_concerned(finding).any(|it| self.may_supply(world, cluster, it, Absent::Pods))
+            }
+            "service-selects-version" => self.may_supply(world, cluster, subject, Absent::Version),
             _ => false,
         }
+    }
+
+    /// Whether one may have what is absent for a subject, whatever environment it is called after: a canary or a preview has
+    /// other names so as to run in the same namespace.
+    fn may_supply(&self, world: &World, cluster: &Cluster<'_>, subject: Subject, kind: Absent) -> bool {
+        let others = cluster.namespace_of_subject(subject).and_then(|it| self.that_may_be(kind)?.get(it));
+        others.into_iter().flatten().take(MOST).any(|(other, object)| {
+            !std::ptr::eq(world, *other) && cluster.is_supplied(subject, kind, object) && !share_workload(world, other)
+        })
     }
 
     /// Whether one has such an object in the namespace of a subject.
@@ -118,10 +135,14 @@ impl<'w> Fellows<'w> {
 
 /// Whether two worlds may be applied together. Those that share a workload or a file take one another's place.
 fn are_fellows(one: &World, other: &World) -> bool {
-    !workloads(one).any(|name| workloads(other).any(|theirs| theirs == name))
+    !share_workload(one, other)
         && one.rendering.inputs.intersection(&other.rendering.inputs).all(|id| one.rendering.orders.contains(id))
         && !are_other_places(one.name_in_project(), other.name_in_project())
         && Purpose::of(&other.file.source) <= Purpose::of(&one.file.source)
+}
+
+fn share_workload(one: &World, other: &World) -> bool {
+    workloads(one).any(|name| workloads(other).any(|theirs| theirs == name))
 }
 
 fn workloads(world: &World) -> impl Iterator<Item = &str> {

@@ -49,6 +49,7 @@ fn grade(cluster: &Cluster, rule: &Rule, finding: &mut Finding, elsewhere: Elsew
     let is_of_draft = is_of_operation && !LOSING.contains(&rule.id) && cluster.is_about_draft(finding);
     let is_local = rule.id == BLOCKS_DRAINS && cluster.is_about_local_budget(finding)
         || rule.group != Group::Input && cluster.is_about_local_ingress(finding);
+    let has_no_pod = WHILE_STOPPING.contains(&rule.id) && cluster.is_switched_off(finding.subject);
     let sign = sign(cluster, rule, finding);
     let is_missed = || if rule.id == SEVERAL { sign.is_some() } else { cluster.is_missed(finding) };
     let is_told = || sign.is_none() && told(cluster, finding, elsewhere).is_some();
@@ -65,7 +66,7 @@ fn grade(cluster: &Cluster, rule: &Rule, finding: &mut Finding, elsewhere: Elsew
     };
     let is_usual = PRECAUTIONS.contains(&rule.id)
         && (!is_forgotten && !cluster.stands_out(finding.subject) || cluster.is_as_it_came(finding));
-    if is_of_test || is_of_draft || is_local || is_usual || !matters {
+    if is_of_test || is_of_draft || is_local || has_no_pod || is_usual || !matters {
         finding.severity = Some(Severity::Info);
         return;
     }
@@ -127,6 +128,9 @@ const ADD_A_POD: &[&str] = &["autoscaler-floor", SEVERAL];
 
 /// The rule about what only a drain shows: nobody drains a cluster on their own machine.
 pub(super) const BLOCKS_DRAINS: &str = "pdb-blocks-eviction";
+
+/// Rules whose errors take a pod that stops.
+const WHILE_STOPPING: &[&str] = &["grace-period-not-positive", "prestop-exceeds-grace-period"];
 
 /// Rules about what nearly every workload lacks, and most owners do without.
 const PRECAUTIONS: &[&str] = &["missing-prestop-delay", "missing-pdb", "single-replica"];

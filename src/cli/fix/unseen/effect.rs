@@ -246,12 +246,18 @@ fn forbids_budgets(project: &str) -> bool {
 
 fn has_unbuilt_patches(name: &str, text: &str) -> bool {
     let has = |word: &str| text.contains(word);
+    let (is_of_flux, is_of_argo) = (has("kustomize.toolkit.fluxcd.io"), has("kind: Application"));
+    let patches_an_order = has("/spec/patches")
+        || has("kustomize/patches")
+        || (is_of_flux || is_of_argo) && text.matches("patches:").count() > 1 && !has("sources:");
     if is_kustomization(name) {
-        // It patches the patches of an order.
-        return has("kustomize.toolkit.fluxcd.io") && text.matches("patches:").count() > 1;
+        // A base from a repository may be one of this very repository.
+        return patches_an_order || has("patches") && has("?ref=");
     }
+    let is_patch_of_order = is_of_flux && !has("sourceRef") || is_of_argo && !has("repoURL");
     let is_templated_order = has("kustomize:") && has("{{") && !has("ApplicationSet");
-    has("patches") && (name.starts_with(".argocd-source") || name.starts_with("kustomization.") || is_templated_order)
+    let is_unread = name.starts_with(".argocd-source") || name.starts_with("kustomization.") || is_templated_order;
+    patches_an_order || has("patches") && (is_unread || is_patch_of_order)
 }
 
 /// The charts that keys name, on lines of their own or between braces.

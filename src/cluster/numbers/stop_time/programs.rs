@@ -31,10 +31,12 @@ pub(super) struct Program {
     pub(super) files: Vec<String>,
     pub(super) folders: Vec<String>,
     pub(super) instead: Vec<String>,
+    pub(super) renamed: Option<Setting>,
     pub(super) paths: Vec<String>,
     pub(super) hook: Option<String>,
     pub(super) spelling: Spelling,
     unit: Option<String>,
+    whole: bool,
     source: String,
 }
 
@@ -77,6 +79,7 @@ impl Program {
     /// `45s`, `PT45S`, `1m30s`, `00:00:45`, `45`
     pub(super) fn duration(&self, text: &str) -> Option<Duration> {
         any_duration(text, self.unit.as_deref().unwrap_or("s"))
+            .filter(|_| !self.whole || text.trim().parse::<u32>().is_ok())
     }
 }
 

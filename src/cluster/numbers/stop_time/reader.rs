@@ -56,9 +56,13 @@ impl<'r> Reader<'r> {
     }
 
     fn holds(&self, setting: &Setting) -> bool {
-        self.read(setting)
-            .zip(setting.is.as_ref())
-            .is_some_and(|(written, value)| written.text.eq_ignore_ascii_case(value))
+        let value = self.read(setting).map(|written| written.text).or_else(|| setting.default.clone());
+        value.zip(setting.is.as_ref()).is_some_and(|(value, is)| value.eq_ignore_ascii_case(is))
+    }
+
+    /// Whether nothing but a setting of its own tells that the container runs the program.
+    pub(super) fn is_only_shown(&self) -> bool {
+        !self.program.shows.is_empty() && !self.arguments.are_all
     }
 
     /// For how long the program serves on before it begins to stop.
@@ -240,15 +244,23 @@ impl<'r> Reader<'r> {
 
     /// The profile in the name of a file that it knows by itself; empty if the file is for all.
     fn own_file<'n>(&self, name: &'n str) -> Option<&'n str> {
-        self.program.files.iter().find_map(|known| match known.split_once('*') {
-            Some((start, end)) => name.strip_prefix(start)?.strip_suffix(end),
-            None => (known == name).then_some(""),
+        let renamed = self.program.renamed.as_ref().and_then(|it| it.default.as_ref().zip(self.given(it)));
+        self.program.files.iter().find_map(|known| {
+            let (known, name) = match &renamed {
+                Some((usual, told)) => (known.strip_prefix(*usual)?, name.strip_prefix(&told.text)?),
+                None => (known.as_str(), name),
+            };
+            match known.split_once('*') {
+                Some((start, end)) => name.strip_prefix(start)?.strip_suffix(end),
+                None => (known == name).then_some(""),
+            }
         })
     }
 
     /// Whether it may look for its files in a folder that the manifest does not name.
     fn looks_into(&self, folder: &str) -> bool {
-        if self.given(&Setting { flags: self.program.instead.clone(), ..Setting::default() }).is_some() {
+        let (flags, variables) = self.program.instead.iter().cloned().partition(|name| name.starts_with('-'));
+        if self.given(&Setting { flags, variables, ..Setting::default() }).is_some() {
             return false;
         }
         let is_it = |known: &String| match self.start.folder() {
