@@ -67,7 +67,8 @@ impl InlinePatch {
         let has_field = ["accessModes", "hostNetwork", "paused", "publishNotReady", "selector"]
             .iter()
             .any(|it| self.patch.contains(it));
-        !is_for_orders && (has_field || may_meet_a_fix(&self.patch))
+        let is_for_monitor = self.kind.known().is_some_and(|kind| kind.ends_with("Monitor"));
+        !is_for_orders && (has_field && !is_for_monitor || may_meet_a_fix(&self.patch))
     }
 }
 

@@ -65,7 +65,7 @@ impl Cluster<'_> {
         let mut files = self.mounted_files(container).into_iter().filter(|file| !is_script(&file.path));
         flags.any(|(name, time)| named::is_delay(name, time, least))
             || variables.any(|(name, text)| {
-                named::is_delay(name, text, least) && !is_switched_off(container, name) || named::has_delay(text, least)
+                named::is_delay(name, text, least) && !is_disabled(container, name) || named::has_delay(text, least)
             })
             || files.any(|file| named::has_delay(&file.text.value, least))
     }
@@ -181,12 +181,12 @@ fn told_delays(container: ContainerRef<'_>) -> impl Iterator<Item = (&OwnDelay, 
         it.name.ends_with("_MS") && it.value.as_deref().is_some_and(|ms| ms.parse().is_ok_and(|ms: u32| ms < 1000))
     };
     let variables = container.container.env.iter().filter(|it| delay_of_variable(&it.name).is_some());
-    let variables = variables.filter(move |it| !is_switched_off(container, &it.name) && !is_a_moment(it));
+    let variables = variables.filter(move |it| !is_disabled(container, &it.name) && !is_a_moment(it));
     flags.chain(variables.filter_map(|it| Some((delay_of_variable(&it.name)?, it.value.as_deref(), it.place))))
 }
 
 /// Whether a variable has a switch that is off, or is one: `SHUTDOWN_DELAY_ENABLED`.
-fn is_switched_off(container: ContainerRef<'_>, variable: &str) -> bool {
+fn is_disabled(container: ContainerRef<'_>, variable: &str) -> bool {
     let is_its = |switch: &str| switch.strip_suffix("_ENABLED") == Some(variable.trim_end_matches("_ENABLED"));
     container.env.iter().any(|it| it.value.as_deref() == Some("false") && is_its(&it.name))
 }

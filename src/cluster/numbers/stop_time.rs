@@ -59,10 +59,9 @@ impl Cluster<'_> {
             let Written { text, place, elsewhere } = reader.read(&program.time)?;
             // What `envFrom` brings is often meant for the application next to it.
             let is_other = || {
-                let may_run_another = start.is_for_browsers() || reader.is_only_shown();
-                is_sidecar(container.container) || may_run_another && self.is_read_by_other(container, place)
+                is_sidecar(container.container) || start.is_for_browsers() && self.is_read_by_other(container, place)
             };
-            if elsewhere && container.env_from && (files.is_empty() || reader.is_only_shown()) && is_other() {
+            if elsewhere && container.env_from && files.is_empty() && is_other() {
                 return None;
             }
             let time = program

@@ -362,9 +362,9 @@ impl Cluster<'_> {
         })
     }
 
-    /// Whether the pods of a workload take any device, or a part of one: these run out, too.
+    /// Whether the pods of a workload take a device, or a part of one: these run out, too.
     pub(in crate::cluster) fn has_device(&self, workload: WorkloadRef<'_>) -> bool {
-        self.containers(workload).any(|it| !it.devices.is_empty())
+        self.containers(workload).flat_map(|it| &it.container.devices).any(|it| !is_named(&it.value, PLENTY))
     }
 
     /// A device that each pod of a workload takes from its node.
@@ -413,27 +413,18 @@ pub(super) fn writes(spec: &PodSpec, volume: &Volume) -> bool {
     !volume.is_on_every_node() && spec.containers.iter().chain(&spec.init_containers).any(by)
 }
 
-/// Whether a resource is one of few on a node. Devices that every pod may open are counted in hundreds, and parts of a
-/// GPU are there to be shared.
+/// Devices that every pod may open, which are counted in hundreds.
+const PLENTY: &[&str] = &["fuse", "kvm", "tun", "vhost", "null", "snd", "shared", "eni", "epc", "PrivateIPv4Address"];
+
+/// Parts of a GPU or a network card, which is there to be shared.
+const SHARES: &[&str] = &["gpumem", "gpu-mem", "gpucore", "gpu-core", "vcuda", "sriov"];
+
+/// Whether a resource is one of few on a node.
 fn is_scarce(resource: &str) -> bool {
+    !is_named(resource, PLENTY) && !is_named(resource, SHARES)
+}
+
+fn is_named(resource: &str, words: &[&str]) -> bool {
     let name = resource.rsplit('/').next().unwrap_or(resource);
-    let plenty = [
-        "fuse",
-        "kvm",
-        "tun",
-        "vhost",
-        "null",
-        "snd",
-        "shared",
-        "gpumem",
-        "gpu-mem",
-        "gpucore",
-        "gpu-core",
-        "vcuda",
-        "eni",
-        "sriov",
-        "epc",
-        "PrivateIPv4Address",
-    ];
-    !plenty.iter().any(|part| name.contains(part))
+    words.iter().any(|word| name.contains(word))
 }

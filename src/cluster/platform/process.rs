@@ -284,7 +284,7 @@ impl Cluster<'_> {
             // bash and busybox's ash give way to the last command.
             Pid1::DependsOnShell if lacks_dash() => None,
             Pid1::DependsOnShell if !matches!(entry.shell.as_deref(), Some("sh" | "dash")) => None,
-            // A server goes on serving, so it is as mild for sure as it is perhaps.
+            // Only for a worker does certainty change the weight: a server goes on serving either way.
             Pid1::DependsOnShell if !serves && self.is_of_debian(process.container) => Some(Blocked::Always),
             Pid1::DependsOnShell => Some(Blocked::WithDash),
             Pid1::Program | Pid1::Init | Pid1::Exec | Pid1::Unknown => None,

@@ -11,13 +11,11 @@ use crate::cluster::platform::workers::{is_called_a_worker, only_fetches};
 use crate::cluster::{Cluster, ContainerRef, Of, WorkloadRef};
 use crate::model::{Body, EnvVar, Object, PortRef, Selector, Service, ServiceMonitor, ServicePort};
 
-/// Whether a variable has a name as that of a host: `postgres://shop@db/orders`, `db:5432`, or all of `DB_HOST`.
-fn is_address(variable: &EnvVar, name: &str) -> bool {
-    let Some(value) = variable.value.as_deref() else { return false };
-    let mut hosts = value.split(',').map(|it| it.rsplit("://").next().unwrap_or(it).rsplit('@').next().unwrap_or(it));
-    hosts.any(|host| {
-        let is_host = value.contains(':') || variable.name.contains("HOST");
-        is_host && host.split([':', '/']).next().is_some_and(|host| host.split('.').take(2).any(|part| part == name))
+/// Whether a text has the address of a host: `postgres://shop@db/orders`, `--store=db-0.db:5432`, `db.shop.svc`.
+fn has_address(text: &str, name: &str) -> bool {
+    text.split([' ', ',', '=', ';', '(']).filter(|word| word.contains(':') || word.contains(".svc")).any(|word| {
+        let host = word.rsplit("://").next().and_then(|it| it.rsplit('@').next()?.split([':', '/']).next());
+        host.is_some_and(|host| host.split('.').take(3).any(|part| part == name))
     })
 }
 
@@ -135,14 +133,19 @@ impl Cluster<'_> {
     /// The headless Service by whose address other workloads find the pods of a StatefulSet.
     pub fn looked_up_by<'c>(&'c self, workload: WorkloadRef<'c>) -> Option<Of<'c, Service>> {
         let is_asked = |service: &Of<'c, Service>| {
-            let has_address = |caller: WorkloadRef<'_>| {
-                let mut variables = self.containers(caller).flat_map(|it| &it.container.env);
-                self.share_namespace(caller.object, service.object)
-                    && variables.any(|it| is_address(it, service.object.name()))
+            let name = service.object.name();
+            let is_told = |container: ContainerRef<'_>| {
+                let is_host = |it: &EnvVar| it.name.contains("HOST") && it.value.as_deref() == Some(name);
+                let values = container.env.iter().filter_map(|it| it.value.as_deref());
+                container.env.iter().any(is_host)
+                    || values.chain(container.words().flatten()).any(|it| has_address(it, name))
+            };
+            let calls = |caller: WorkloadRef<'_>| {
+                self.share_namespace(caller.object, service.object) && self.containers(caller).any(is_told)
             };
             service.is_headless()
                 && self.client_ports(*service).next().is_some()
-                && self.callers_of(*service).filter_map(|id| self.workload(id)).any(has_address)
+                && self.callers_of(*service).filter_map(|id| self.workload(id)).any(calls)
         };
         (workload.is_stateful() && !self.only_waits(workload)).then(|| self.services_of(workload).find(is_asked))?
     }

@@ -13,12 +13,12 @@ const OF_DATA: &[&str] = &["data", "db", "storage", "uploads"];
 /// The same for what is yet to be sent, of which no other pod has a copy.
 const OF_QUEUES: &[&str] = &["outbox", "overflow", "queue", "spool"];
 
-/// Images whose data and buffers are such a queue.
-const SHIPPERS: &[&str] = &["fluentd", "logstash", "vector", "vmagent"];
-
 /// The same where the only pod has them; several mostly share such files elsewhere.
 const OF_OWN_FILES: &[&str] =
     &["attachments", "auth", "content", "documents", "files", "media", "recordings", "repos", "state", "wal"];
+
+/// Words in the images whose data and buffers are yet to be sent.
+const SHIPPERS: &[&str] = &["fluent", "fluentd", "logstash", "vector", "vmagent"];
 
 /// Applications that write what their users upload to a folder of their own.
 /// Source: the `README.md` of each in docker-library/docs.
@@ -34,7 +34,7 @@ const WIPES: &[&str] = &["db:drop", "db:reset", "db:wipe", "migrate reset", "mig
 const OF_RECORDS: &[&str] = &["/backup", "/backups", "/dumps"];
 
 /// Words in the images of mail servers, which queue what they have accepted in files.
-const MAIL_SERVERS: &[&str] = &["exim", "exim4", "haraka", "mailserver", "opensmtpd", "postfix"];
+const MAIL_SERVERS: &[&str] = &["exim", "exim4", "haraka", "mailserver", "opensmtpd", "postfix", "smtp"];
 
 impl Cluster<'_> {
     /// Why the update that a repair starts is left to a person.
@@ -167,7 +167,7 @@ impl Cluster<'_> {
         };
         let is_of_shipper = |mount: &Mount| {
             let mut shippers =
-                self.containers(workload).filter(|it| it.image_name().is_some_and(|it| SHIPPERS.contains(&it)));
+                self.containers(workload).filter(|it| it.image_name().is_some_and(|name| has_word(name, SHIPPERS)));
             shippers.any(|it| it.mounts.iter().any(|own| std::ptr::eq(own, mount)))
         };
         let has_state = || self.sign_of_state(workload).is_some();
@@ -183,9 +183,9 @@ impl Cluster<'_> {
             may_be_for_data && has_no_copy()
                 || is_alone && speaks_of(mount, OF_OWN_FILES) && !speaks_of(mount, &["cache", "static", "tmp"])
                 || speaks_of(mount, OF_QUEUES)
-                || !workload.is_per_node()
-                    && speaks_of(mount, &["buffer", "buffers", "data", "tmpdata"])
-                    && is_of_shipper(mount)
+                || is_of_shipper(mount)
+                    && (speaks_of(mount, &["buffer", "buffers"])
+                        || !workload.is_per_node() && speaks_of(mount, &["data", "tmpdata"]))
         };
         self.template_of(workload).is_some_and(|pod| temporary_mounts(pod).any(is_lost))
             || is_alone
@@ -215,7 +215,11 @@ fn only_keeps_records(workload: WorkloadRef<'_>) -> bool {
 
 fn queues_mail(image: &str) -> bool {
     let name = Image::parse(image).name;
-    name.split(['-', '_']).any(|word| MAIL_SERVERS.contains(&word)) || name.trim_end_matches("-relay").ends_with("smtp")
+    has_word(name, MAIL_SERVERS) && !has_word(name, &["api", "exporter"])
+}
+
+fn has_word(name: &str, words: &[&str]) -> bool {
+    name.split(['-', '_']).any(|word| words.contains(&word))
 }
 
 /// Where the containers of a pod may write to a volume that ends with it.

@@ -15,10 +15,11 @@ pub(crate) const FOR_MINIMUM: &str = " in place of `minAvailable`";
 /// How values take back the `minAvailable` of a chart, behind what they write in its place.
 pub(crate) const NO_MINIMUM: &str = " and `minAvailable: null`";
 
-/// Whether the pods of a workload hold jobs, queries or calls, by a part of its name.
+/// Whether the pods of a workload hold jobs, queries or calls, by a part of its name. `runner-api` hands them out.
 fn is_busy(workload: WorkloadRef<'_>) -> bool {
     const BUSY: &[&str] = &["coturn", "executor", "jvb", "runner", "runners", "taskmanager", "trino"];
-    workload.object.name().split('-').any(|part| BUSY.contains(&part))
+    let name = workload.object.name();
+    name.split('-').any(|part| BUSY.contains(&part)) && !name.ends_with("-api")
 }
 
 impl Cluster<'_> {
@@ -113,8 +114,7 @@ impl Cluster<'_> {
     pub fn condition_for_evictions(&self, budget: Of<'_, Budget>) -> Option<&'static str> {
         self.workloads_of_budget(budget).find_map(|workload| {
             let has_no_time = || self.grace_of(workload).is_some_and(|it| it.seconds <= DEFAULT_GRACE_PERIOD);
-            let only_works = || self.exposure_of(workload).is_none() || !workload.object.name().contains("api");
-            if budget.blocks_always() && is_busy(workload) && only_works() && has_no_time() {
+            if budget.blocks_always() && is_busy(workload) && has_no_time() {
                 Some("its pods finish their work within `terminationGracePeriodSeconds`: an eviction cuts off the rest")
             } else {
                 self.is_ready_when_sealed(workload)

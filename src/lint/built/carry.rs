@@ -273,7 +273,6 @@ impl<'w> Carrier<'w> {
     }
 
     /// Whether a patch for the object at a place would give its fields to a new one of that name, too. No rule would see that.
-    /// A pattern may be for any.
     fn would_patch_namesake(&self, object: Span) -> bool {
         let names = self.patched_names.get_or_init(|| {
             let files = self.world.rendering.inputs.iter().filter_map(|id| self.project.file(*id));
@@ -282,8 +281,14 @@ impl<'w> Carrier<'w> {
                 recipes.filter(|it| it.contains("target")).flat_map(|it| patches_in(it, &|_| Some(String::new())));
             patches.filter_map(Patch::adds_to_all_called).collect()
         });
+        // Of a pattern only the beginning is compared.
+        let may_match = |pattern: &str, name: &str| {
+            let mut starts =
+                pattern.split('|').filter_map(|it| it.trim_matches(['(', ')']).split(['.', '(', '[']).next());
+            pattern.contains(['*', '|']) && starts.any(|start| name.starts_with(start))
+        };
         self.unbuilt(object)
-            .is_some_and(|it| names.contains(it.name()) || names.iter().any(|it| it.contains(['*', '|'])))
+            .is_some_and(|it| names.contains(it.name()) || names.iter().any(|pattern| may_match(pattern, it.name())))
     }
 
     /// A new object that is called after the one at a place, by the name and the namespace that this has in its file: the build

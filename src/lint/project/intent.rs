@@ -124,8 +124,15 @@ const SWITCHES: &[&str] = &[
 /// expects no gap.
 fn accepts_gap(text: &str) -> bool {
     const TEACHING: &[&str] = &["can be either", "how many", "maximum number", "possible values", "valid values"];
-    const HOPING: &[&str] =
-        &["always one pod", "at least one pod", "no downtime", "without downtime", "zero downtime", "zero-downtime"];
+    const HOPING: &[&str] = &[
+        "always one pod",
+        "at least one pod",
+        "at least one replica",
+        "no downtime",
+        "without downtime",
+        "zero downtime",
+        "zero-downtime",
+    ];
     has_any(text, &["because", "not ", "n't", "no zero", "trade"]) || !has_any(text, TEACHING) && !has_any(text, HOPING)
 }
 

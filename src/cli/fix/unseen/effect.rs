@@ -252,7 +252,7 @@ fn has_unbuilt_patches(name: &str, text: &str) -> bool {
         || (is_of_flux || is_of_argo) && text.matches("patches:").count() > 1 && !has("sources:");
     if is_kustomization(name) {
         // A base from a repository may be one of this very repository.
-        return patches_an_order || has("patches") && has("?ref=");
+        return patches_an_order || has("preStop") && has("?ref=");
     }
     let is_patch_of_order = is_of_flux && !has("sourceRef") || is_of_argo && !has("repoURL");
     let is_templated_order = has("kustomize:") && has("{{") && !has("ApplicationSet");

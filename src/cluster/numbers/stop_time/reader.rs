@@ -60,11 +60,6 @@ impl<'r> Reader<'r> {
         value.zip(setting.is.as_ref()).is_some_and(|(value, is)| value.eq_ignore_ascii_case(is))
     }
 
-    /// Whether nothing but a setting of its own tells that the container runs the program.
-    pub(super) fn is_only_shown(&self) -> bool {
-        !self.program.shows.is_empty() && !self.arguments.are_all
-    }
-
     /// For how long the program serves on before it begins to stop.
     pub(super) fn delay(&self) -> Option<Duration> {
         let delay = self.program.duration(&self.read(self.program.delay.as_ref()?)?.text)?;
@@ -247,7 +242,9 @@ impl<'r> Reader<'r> {
         let renamed = self.program.renamed.as_ref().and_then(|it| it.default.as_ref().zip(self.given(it)));
         self.program.files.iter().find_map(|known| {
             let (known, name) = match &renamed {
-                Some((usual, told)) => (known.strip_prefix(*usual)?, name.strip_prefix(&told.text)?),
+                Some((usual, told)) => {
+                    (known.strip_prefix(*usual)?, list(&told.text).find_map(|it| name.strip_prefix(it))?)
+                }
                 None => (known.as_str(), name),
             };
             match known.split_once('*') {

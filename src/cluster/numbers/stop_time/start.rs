@@ -207,8 +207,9 @@ impl<'c> Start<'c> {
         let is_own = self.container.command.is_none()
             && self.words.first().is_none_or(|(word, _)| word.starts_with('-') || word.contains(':'));
         let is_given = |name: &String| {
+            // What `envFrom` brings is often meant for others, too.
             self.words.iter().any(|(word, _)| word.split('=').next() == Some(name))
-                || !self.container.ports.is_empty() && self.variable(|written| written == name).is_some()
+                || !self.container.ports.is_empty() && self.container.env.iter().any(|entry| entry.name == *name)
         };
         let fits = |(runtime, names): &(&str, &[&str])| {
             self.runtime == Some(*runtime) && program.runs.iter().any(|name| names.contains(&name.as_str()))
