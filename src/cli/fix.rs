@@ -76,6 +76,9 @@ impl Fixing<'_> {
         }
         say(&outcome, "fixed");
         if wakes_findings(&outcome) {
+            terminal::tell(
+                "a file that was fixed counts as in use: what was an info there for its age may weigh more now",
+            );
             let texts = outcome.files.iter().map(|file| (file.source, file.after.clone())).collect();
             let before = std::mem::replace(&mut outcome.report, self.lint_again(&texts));
             unseen.settle(&mut outcome.report, least);

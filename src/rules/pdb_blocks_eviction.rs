@@ -107,7 +107,9 @@ fn report(
     let repair =
         repair.filter(|_| is_known && !cluster.guards_all_that_vote(budget) && !cluster.guards_only_copy(budget));
     let mut finding = finding.repair(repair.filter(|_| cluster.condition_for_evictions(budget).is_none()));
-    let Some(numbers) = numbers.filter(|_| cluster.counts_pods(budget)) else { return finding };
+    // A minimum needs nobody to count, so an autoscaler frees it beside the pods of a Job, too.
+    let is_scaled = |it: &BudgetNumbers<'_>| it.matched.iter().any(|it| matches!(it.floor, Floor::Autoscaler(_)));
+    let Some(numbers) = numbers.filter(|it| cluster.counts_pods(budget) || is_scaled(it)) else { return finding };
     for matched in &numbers.matched {
         finding = match matched.floor {
             Floor::Written(place) => finding.because(place, count(matched.pods, "pod")),

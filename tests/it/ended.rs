@@ -95,7 +95,9 @@ fn a_run_that_fixes_ends_as_the_next_one_does() {
     fs::write(here.join("budget.yaml"), BUDGET.replace("replicas: 3", "replicas: \"3\"")).unwrap();
     commit(here, 2000);
     let code = |args: &[&str]| lameduck(here, args).output().unwrap().status.code();
-    assert_eq!([code(&[]), code(&["--fix"]), code(&[])], [Some(0), Some(1), Some(1)]);
+    let (before, fixing) = (code(&[]), lameduck(here, &["--fix"]).output().unwrap());
+    assert_eq!([before, fixing.status.code(), code(&[])], [Some(0), Some(1), Some(1)]);
+    assert!(String::from_utf8_lossy(&fixing.stderr).contains("a file that was fixed counts as in use"));
 }
 
 /// Commits all that is in a folder, some days ago.
