@@ -5,8 +5,8 @@ use crate::lint::{File, locate};
 use crate::report::Diagnostic;
 use crate::source::{Role, STDIN, SourceId};
 
-/// Makes an info without a fix of each finding in a copy: nobody can create it as it is. Who pipes objects in, or asks about a single file
-/// with a list of them, asks about the cluster.
+/// Makes an info without a fix of each finding in a copy: nobody can create it as it is. Who pipes objects in, or asks
+/// about a single file with a list of them, asks about the cluster.
 pub(super) fn settle(diagnostics: &mut [Diagnostic], files: &[Option<&File>]) {
     let is_focus = |file: &&&File| file.source.role == Role::Focus;
     let is_alone = files.iter().flatten().filter(is_focus).nth(1).is_none();
