@@ -9,7 +9,8 @@ use crate::cluster::platform::image::{Image, is_sidecar, stands_aside};
 use crate::cluster::{Cluster, ContainerRef, Of, WorkloadRef};
 use crate::finding::{Finding, Subject};
 use crate::model::{
-    Autoscaler, Body, Budget, Container, InlinePatch, Kustomization, Object, PodSpec, Route, Storage, WorkloadKind,
+    Autoscaler, Body, Budget, Container, InlinePatch, Kustomization, Object, PodSpec, Route, Service, Storage,
+    WorkloadKind,
 };
 use crate::source::Span;
 
@@ -371,10 +372,8 @@ impl Cluster<'_> {
 
     /// A way in from outside of the cluster, but not to what can wait.
     fn sign_in_front(&self, workload: WorkloadRef<'_>) -> Option<Reliance> {
-        if self.can_wait(workload) {
-            return None;
-        }
-        let services = self.services_of(workload).filter(|service| self.sends_to(*service, workload));
+        let may_lead_in = |it: &Of<'_, Service>| !it.kind.is_absent() || self.routes_of(*it).next().is_some();
+        let services = self.services_of(workload).filter(|it| may_lead_in(it) && self.sends_to(*it, workload));
         let found = services.into_iter().find_map(|service| {
             let is_asked_for = |route: &Of<'_, Route>| {
                 let is_bound = route.object.kind.value == "TargetGroupBinding";
@@ -400,7 +399,7 @@ impl Cluster<'_> {
                 && self.is_of_production(workload.object)
                 && self.replicas_of(workload).lowest > Some(1)
         };
-        (!self.has_modest_owner() || stands_out()).then_some(found)
+        ((!self.has_modest_owner() || stands_out()) && !self.can_wait(workload)).then_some(found)
     }
 }
 
