@@ -4,7 +4,7 @@ mod budgets;
 mod carry;
 mod defaults;
 pub(super) mod evidence;
-mod fellows;
+pub(super) mod fellows;
 mod fitting;
 mod help;
 mod installs;

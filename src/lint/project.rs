@@ -35,6 +35,7 @@ use std::sync::{Arc, OnceLock};
 use self::weigh::BLOCKS_DRAINS;
 use super::built::Instance;
 use super::built::evidence::Evidence;
+use super::built::fellows::Fellows;
 use super::coverage::coverage;
 use super::file::duplicates;
 use super::worlds::appliers::{Applier, keep_written, syncs_written};
@@ -265,6 +266,7 @@ impl<'f> Project<'f> {
         let is_judged = |file: &&&File| self.fate(file.id) != Some(Fate::LeftOut);
         let ignores: Vec<&Ignore> = looked_at.values().filter(is_judged).flat_map(|file| &file.ignores).collect();
         let mut findings = Vec::new();
+        let fellows = Fellows::new(self.worlds);
         let is_first = |rule: &Rule| !RUNS_LAST.contains(&rule.id);
         let selected = |(config, _): &Group| RULES.iter().filter(|rule| is_first(rule) && config.selects(rule)).count();
         (self.listener)(Step::Rules(groups.iter().map(selected).sum()));
@@ -280,7 +282,9 @@ impl<'f> Project<'f> {
                 // Beside a forgotten file a budget that is built has more pods than are written there.
                 let miscounts = || rule.id == BLOCKS_DRAINS && of.is_some_and(|id| self.fate(id) == Some(Fate::Built));
                 let finds_pods = || (rule.id == NO_PODS || miscounts()) && self.guards_what_is_built(&finding);
-                (counts && reported.has(&finding, group) && !finds_pods()).then_some((rule, finding))
+                let file = of.and_then(|id| self.file(id));
+                let is_answered = || file.is_some_and(|it| fellows.answer_plain(it, &self.cluster, rule, &finding));
+                (counts && reported.has(&finding, group) && !finds_pods() && !is_answered()).then_some((rule, finding))
             }));
         }
         let mut diagnostics = self.finish(findings);

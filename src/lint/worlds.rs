@@ -13,6 +13,7 @@ mod fates;
 mod flux;
 mod leftover;
 pub(super) mod orders;
+mod partners;
 pub(super) mod paths;
 mod pattern;
 pub(super) mod sets;

@@ -37,6 +37,8 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         }
         out.push(finding);
     }
+    // Without certain clients, a request for a hook is left to the rule about those.
+    let is_early = |container: ContainerRef<'_>| is_early(container) && !container.has_probe_for_hook();
     for (container, exposure) in cluster.perhaps_exposed_containers() {
         if !exposure.service.is_udp() && is_early(container) {
             let harm = format!(", and may be the one that {} still sends requests to", exposure.service.title());

@@ -45,6 +45,7 @@ mod server;
 mod server_charts;
 mod settings;
 mod shortcut;
+mod side_by_side;
 mod signs;
 mod simulate;
 mod spellings;

@@ -46,6 +46,12 @@ impl Cluster<'_> {
         budget.into_iter().flat_map(|it| self.workloads_of_budget(it)).chain(shown).map(|it| it.subject())
     }
 
+    /// Whether one of these has a name, or the workload that the finding is about.
+    pub(crate) fn is_about_one_called(&self, finding: &Finding, name: &str) -> bool {
+        let all = self.workloads_concerned(finding).chain([finding.subject]);
+        all.filter_map(|it| self.workload(it.object()?)).any(|it| it.object.name() == name)
+    }
+
     /// Whether another object of that namespace is what is absent.
     pub(crate) fn is_supplied(&self, subject: Subject, absent: Absent, other: &Object) -> bool {
         let Some((id, own)) = subject.object().and_then(|id| Some((id, self.object(id)?))) else { return false };

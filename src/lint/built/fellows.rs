@@ -6,11 +6,13 @@ use std::sync::OnceLock;
 use foldhash::HashMap;
 
 use crate::cluster::{Absent, Cluster, Purpose, are_other_places};
-use crate::finding::Subject;
+use crate::finding::{Finding, Subject};
+use crate::lint::File;
 use crate::lint::project::Found;
 use crate::lint::worlds::Worlds;
 use crate::lint::worlds::world::World;
 use crate::model::{Body, Object};
+use crate::rule::Rule;
 
 /// What the findings of rules take for absent.
 const ASSUMED: &[(&str, Absent)] = &[
@@ -34,14 +36,14 @@ const MOST: usize = 1000;
 type ByNamespace<'w> = HashMap<&'w str, Vec<(&'w World, &'w Object)>>;
 
 /// All that kustomizations build.
-pub(super) struct Fellows<'w> {
+pub(in crate::lint) struct Fellows<'w> {
     worlds: Option<&'w Worlds>,
     /// For each kind of absence; made when first asked for.
     objects: [OnceLock<ByNamespace<'w>>; 5],
 }
 
 impl<'w> Fellows<'w> {
-    pub(super) fn new(worlds: Option<&'w Worlds>) -> Self {
+    pub(in crate::lint) fn new(worlds: Option<&'w Worlds>) -> Self {
         Self { worlds, objects: Default::default() }
     }
 
@@ -52,6 +54,28 @@ impl<'w> Fellows<'w> {
         }
         ASSUMED.iter().filter(|(id, _)| *id == rule.id).any(|(_, absent)| {
             self.have(world, cluster, finding.subject, *absent, |it| cluster.is_supplied(finding.subject, *absent, it))
+        })
+    }
+
+    /// Whether a kustomization has what a finding in a plain file takes for absent. One with a workload of the same name
+    /// takes the file's place.
+    pub(in crate::lint) fn answer_plain(
+        &self,
+        file: &File,
+        cluster: &Cluster<'_>,
+        rule: &Rule,
+        finding: &Finding,
+    ) -> bool {
+        let subject = finding.subject;
+        let is_beside = |other: &World| {
+            !other.rendering.inputs.contains(&file.id)
+                && !are_other_places(file.source.within_project(), other.name_in_project())
+                && Purpose::of(&other.file.source) <= Purpose::of(&file.source)
+                && !workloads(other).any(|name| cluster.is_about_one_called(finding, name))
+        };
+        ASSUMED.iter().filter(|(id, _)| *id == rule.id).any(|(_, absent)| {
+            self.in_namespace(cluster, subject, *absent)
+                .any(|(other, object)| cluster.is_supplied(subject, *absent, object) && is_beside(other))
         })
     }
 
@@ -79,8 +103,7 @@ impl<'w> Fellows<'w> {
     /// Whether one may have what is absent for a subject, whatever environment it is called after: a canary or a preview has
     /// other names so as to run in the same namespace.
     fn may_supply(&self, world: &World, cluster: &Cluster<'_>, subject: Subject, kind: Absent) -> bool {
-        let others = cluster.namespace_of_subject(subject).and_then(|it| self.that_may_be(kind)?.get(it));
-        others.into_iter().flatten().take(MOST).any(|(other, object)| {
+        self.in_namespace(cluster, subject, kind).any(|(other, object)| {
             !std::ptr::eq(world, *other) && cluster.is_supplied(subject, kind, object) && !share_workload(world, other)
         })
     }
@@ -94,14 +117,12 @@ impl<'w> Fellows<'w> {
         kind: Absent,
         is_it: impl Fn(&Object) -> bool,
     ) -> bool {
-        let others = cluster.namespace_of_subject(subject).and_then(|it| self.that_may_be(kind)?.get(it));
-        others.into_iter().flatten().take(MOST).any(|(other, object)| is_it(object) && are_fellows(world, other))
+        self.in_namespace(cluster, subject, kind).any(|(other, object)| is_it(object) && are_fellows(world, other))
     }
 
     /// A workload of another kustomization whose pods a new budget would select as well, such as a canary.
     pub(super) fn selected_too(&self, world: &World, cluster: &Cluster<'_>, subject: Subject) -> Option<&'w Object> {
-        let others = self.that_may_be(Absent::Pods)?.get(cluster.namespace_of_subject(subject)?)?;
-        let found = others.iter().take(MOST).find(|(other, object)| {
+        let found = self.in_namespace(cluster, subject, Absent::Pods).find(|(other, object)| {
             !std::ptr::eq(world, *other)
                 && cluster.is_supplied(subject, Absent::Pods, object)
                 && workloads(world).all(|name| name != object.name())
@@ -112,11 +133,21 @@ impl<'w> Fellows<'w> {
 
     /// What to do about a workload's claims, if one of another kustomization holds one of them on its node.
     pub(super) fn claim_advice(&self, world: &World, cluster: &Cluster<'_>, subject: Subject) -> Option<String> {
-        let others = self.that_may_be(Absent::Pods)?.get(cluster.namespace_of_subject(subject)?)?;
-        others.iter().take(MOST).find_map(|(other, object)| {
+        self.in_namespace(cluster, subject, Absent::Pods).find_map(|(other, object)| {
             let advice = cluster.claim_advice_beside(subject, object, |claim| has_claim_for_one_node(other, claim));
             advice.filter(|_| are_fellows(world, other))
         })
+    }
+
+    /// The objects in the namespace of a subject that may be what is absent, each with its world.
+    fn in_namespace(
+        &self,
+        cluster: &Cluster<'_>,
+        subject: Subject,
+        absent: Absent,
+    ) -> impl Iterator<Item = &(&'w World, &'w Object)> {
+        let all = cluster.namespace_of_subject(subject).and_then(|it| self.that_may_be(absent)?.get(it));
+        all.into_iter().flatten().take(MOST)
     }
 
     fn that_may_be(&self, absent: Absent) -> Option<&ByNamespace<'w>> {

@@ -66,6 +66,11 @@ impl<'f> Paths<'f> {
         self.files.get(path).map(|file| file.id)
     }
 
+    /// The files among some paths.
+    pub(super) fn files<'p>(&self, paths: impl IntoIterator<Item = &'p str>) -> impl Iterator<Item = &'f File> {
+        paths.into_iter().filter_map(|path| self.files.get(path).copied())
+    }
+
     /// What stands at a place.
     pub(in crate::lint) fn text(&self, place: Span) -> Option<&'f str> {
         self.texts.get(place.source)?.text.get(place.start as usize..place.end as usize)
