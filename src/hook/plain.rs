@@ -112,6 +112,10 @@ pub fn split_words(command: &[&str]) -> Option<Vec<String>> {
     let [Item { first: pipeline, rest: others, background: false, .. }] = list.as_slice() else { return None };
     let [Command::Simple(simple)] = pipeline.commands.as_slice() else { return None };
     let mut words = super::describe::words(simple);
+    // `["sh, -c, sleep 10"]` is a list within its quotes.
+    if words.first()?.ends_with(',') {
+        return rest.is_empty().then(|| line.split(", ").map(str::to_owned).collect());
+    }
     let calls_shell = is_shell(words.first()?);
     let is_fixed = |piece: &Piece| match piece {
         Piece::Text(text) => !text.contains(['*', '?', '[', '~']),
@@ -126,6 +130,15 @@ pub fn split_words(command: &[&str]) -> Option<Vec<String>> {
         && simple.words.iter().flatten().all(is_fixed)
         && (rest.is_empty() || calls_shell);
     words.extend(rest.iter().map(|word| (*word).to_owned()));
+    // `sh -c sleep 10` means all of that for the script.
+    if let [_, option, script @ ..] = words.as_slice()
+        && calls_shell
+        && option == "-c"
+        && script.first().is_some_and(|first| !first.contains(' '))
+    {
+        let script = script.join(" ");
+        words.splice(2.., [script]);
+    }
     only_splits.then_some(words)
 }
 

@@ -453,7 +453,9 @@ impl File {
             return;
         }
         let is_called_so = [".gen.yaml", ".generated.yaml"].iter().any(|end| self.source.path.ends_with(end))
-            || self.source.within_project().rsplit('/').skip(1).any(|folder| folder == "generated");
+            // As cdk8s writes it.
+            || self.source.location().rsplit_once("dist/").is_some_and(|(_, name)| name.ends_with(".k8s.yaml"))
+            || self.source.within_project().rsplit('/').skip(1).any(|folder| ["generated", "rendered"].contains(&folder));
         self.is_generated = is_called_so
             || origin::forbids_changes(text)
             || origin::is_downloaded(text)

@@ -23,7 +23,11 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         };
         // What the program itself waits begins after the hook.
         let waits = delay.saturating_add(cluster.stays_for(container).unwrap_or_default());
-        let enough = whole_seconds(waits).saturating_add(cluster.thresholds().recommended_drain).unsigned_abs();
+        // The delay that it lacks has to fit in, too.
+        let is_early =
+            cluster.is_exposed(container) && !cluster.has_hook(container) && cluster.stops_too_early(container);
+        let waits = whole_seconds(waits).max(if is_early { cluster.due_delay(container) } else { 0 });
+        let enough = waits.saturating_add(cluster.thresholds().recommended_drain).unsigned_abs();
         let hook = container.hook_place();
         let granted = Duration::from_secs(LEAST_STOP_SECONDS.unsigned_abs());
         let is_least = left < granted;

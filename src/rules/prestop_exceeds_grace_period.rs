@@ -18,7 +18,10 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         }
         let takes = hook.duration.lower;
         let does = if takes == Duration::MAX { "never ends".to_owned() } else { format!("takes {}", seconds(takes)) };
-        let enough = cluster.grace_after(container, takes.as_secs().try_into().unwrap_or(i64::MAX)).unsigned_abs();
+        let own = cluster.grace_after(container, takes.as_secs().try_into().unwrap_or(i64::MAX));
+        // All containers of the pod have one grace period.
+        let others = cluster.containers(container.workload).filter_map(|it| cluster.grace_beyond_default(it));
+        let enough = others.fold(own, i64::max).unsigned_abs();
         let mut finding = Finding::at(
             container.hook_place().unwrap_or_else(|| container.title()),
             format!(

@@ -398,6 +398,22 @@ fn what_helm_printed_into_its_chart_is_an_info() {
 }
 
 #[test]
+fn what_helm_printed_beside_a_release_is_an_info() {
+    let printed = format!("---\n# Source: tide/templates/budget.yaml\n{BLOCKING}");
+    let release = "apiVersion: helm.toolkit.fluxcd.io/v2\nkind: HelmRelease\nmetadata: {name: tide}\n\
+                   spec: {chart: {spec: {chart: tide, sourceRef: {kind: HelmRepository, name: tide}}}}\n";
+    for (named, severity) in [("", "info"), (", look/budget.yaml", "error")] {
+        let recipe = format!("resources: [release.yaml{named}]\n");
+        let files = [
+            ("tide/kustomization.yaml", &*recipe),
+            ("tide/release.yaml", release),
+            ("tide/look/budget.yaml", &printed),
+        ];
+        assert_eq!(first_finding("pdb-blocks-eviction", &files)["severity"], severity, "{named}");
+    }
+}
+
+#[test]
 fn a_missing_file_may_be_called_nearly_as_one_beside_it() {
     let help = |recipe: &str| {
         let files = [("k8s/kustomization.yaml", recipe), ("k8s/services.yaml", SERVICE), ("k8s/own.yaml", BLOCKING)];
@@ -745,6 +761,9 @@ fn what_kustomize_printed_is_mended_where_it_comes_from() {
         assert_eq!(finding["message"].as_str().unwrap().contains("change it in `prod`"), is_printed);
         files.pop();
     }
+    files.extend([("install.yaml", &*printed), ("kustomization.yaml", "resources: [install.yaml]\n")]);
+    let (_, diff, _) = run(&project(&files), &["--diff", "--select=missing-prestop-delay"]);
+    assert!(diff.contains("base/web.yaml") && !diff.contains("install.yaml"), "{diff}");
 }
 
 #[test]

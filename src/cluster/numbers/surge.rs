@@ -119,7 +119,9 @@ impl Cluster<'_> {
         })
     }
 
-    /// A claim for one node that does not keep a second pod from the volume: all are on the node, or it is a network's.
+    /// A claim for one node that may not keep a second pod from the volume: all are on the node, it is a network's, or it is only
+    /// read. Kubernetes attaches it to one node even then, if it is attached at all.
+    /// Source: kubernetes `pkg/volume/util/util.go`, `IsMultiAttachAllowed`.
     pub(in crate::cluster) fn loose_claim<'c>(
         &'c self,
         workload: WorkloadRef<'c>,
@@ -127,12 +129,12 @@ impl Cluster<'_> {
         if workload.is_stateful() && workload.claim_templates > 0 {
             return None;
         }
-        let mut claims = self.claims_of(workload).filter(|(volume, _)| volume.read_only.known() != Some(&true));
-        let found = claims.find(|(_, claim)| {
+        let found = self.claims_of(workload).find(|(volume, claim)| {
+            let is_reached = self.is_node_local(*claim) || self.is_of_network(*claim);
             let once = |mode: &Field<String>| mode.known().is_some_and(|mode| mode == "ReadWriteOnce");
             !claim.access_modes.is_empty()
                 && claim.access_modes.iter().all(once)
-                && (self.is_node_local(*claim) || self.is_of_network(*claim))
+                && if volume.read_only.known() == Some(&true) { !is_reached } else { is_reached }
         });
         found.map(|(_, claim)| claim)
     }

@@ -102,7 +102,8 @@ impl<'c> Obstacle<'c> {
             Need::Folder(_) => "with a volume for each pod, and if its members copy their data",
             Need::Data => "if its members copy their data",
             Need::Lead => "with leader election",
-            Need::Volume | Need::Mode => "if pods on several nodes may write to its volume",
+            Need::Volume => "if pods on several nodes may write to its volume",
+            Need::Mode => "if pods on several nodes may use its volume",
             Need::State => "if its pods share their state",
             Need::Other if self.why == BY_CHART => {
                 "if two pods may run at once, and without the chart's `fail` for that"

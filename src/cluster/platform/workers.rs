@@ -17,7 +17,14 @@ const FETCHERS: &[(&str, Option<&str>)] = &[
     ("artisan", Some("queue:work")),
     ("celery", Some("beat")),
     ("celery", Some("worker")),
+    ("console", Some("messenger:consume")),
+    ("dramatiq", None),
+    ("good_job", Some("start")),
+    ("karafka", Some("server")),
+    ("rake", Some("jobs:work")),
+    ("rake", Some("solid_queue:start")),
     ("rq", Some("worker")),
+    ("shoryuken", None),
     ("sidekiq", None),
 ];
 
@@ -69,8 +76,10 @@ pub(in crate::cluster) fn only_fetches(container: ContainerRef<'_>) -> bool {
 
 /// Whether a command starts one of them.
 pub(in crate::cluster) fn starts_fetcher(command: &str) -> bool {
-    FETCHERS.iter().any(|(program, behind)| {
-        let mut own = command.split_whitespace().skip_while(|word| word.rsplit('/').next() != Some(program));
-        own.next().is_some() && behind.is_none_or(|behind| own.any(|word| word == behind))
-    })
+    // That of Solid Queue; `jobs` alone may be anything.
+    command.split_whitespace().any(|word| word.ends_with("bin/jobs"))
+        || FETCHERS.iter().any(|(program, behind)| {
+            let mut own = command.split_whitespace().skip_while(|word| word.rsplit('/').next() != Some(program));
+            own.next().is_some() && behind.is_none_or(|behind| own.any(|word| word == behind))
+        })
 }

@@ -113,6 +113,7 @@ const WATCHERS: &[&str] = &["metric", "prometheus", "profiling", "profiler", "pp
 /// Whole words of such names.
 const INSIDERS: &[&str] = &[
     "prom",
+    "promhttp",
     "monitoring",
     "telemetry",
     "observability",

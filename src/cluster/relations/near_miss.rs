@@ -42,6 +42,11 @@ impl<'c> NearMiss<'c> {
     }
 }
 
+/// Whether a label is one that people write, and no program puts on the pod that leads.
+fn is_of_the_owner(key: &str) -> bool {
+    ["component", "env", "environment", "tier"].contains(&key.trim_start_matches("app.kubernetes.io/"))
+}
+
 impl Cluster<'_> {
     /// The nearest workload, at most in a neighbouring folder, that a budget's selector just misses. One that another
     /// budget guards is taken care of: it is not what was meant.
@@ -165,7 +170,7 @@ impl Cluster<'_> {
                         || service.object.name() != wanted
                             && is_other_way(service.object.name(), workload.object.name());
                     is_sure
-                        || is_for_it && similar
+                        || is_for_it && (similar || actual.is_none() && !made_by_operator && is_of_the_owner(key))
                         || (alone || is_slip) && (same_name || similar && !made_by_operator)
                         || alone && !made_by_operator && self.is_written_for(service, workload, actual.is_none())
                 }

@@ -182,7 +182,9 @@ impl Cluster<'_> {
     pub(super) fn is_scraped(&self, service: Of<'_, Service>, port: &ServicePort) -> bool {
         let name = port.name.known().map_or("", String::as_str);
         let number = |port: &ServicePort| port.port.known().copied();
+        let is_of_exporter = || number(port).is_some_and(is_of_exporters) && !self.is_called(service);
         let for_clients = ["http", "web", "grpc", "api", "tcp", "app"].iter().any(|word| name.starts_with(word))
+            && !is_of_exporter()
             || number(port).is_some_and(|number| USUAL.contains(&number));
         let is_way_in = || service.has_balancer() || self.routes_of(service).any(|route| !route.has_metrics);
         if for_clients || service.ports.len() == 1 && is_way_in() && !self.is_called_for_metrics(service) {
@@ -216,7 +218,7 @@ impl Cluster<'_> {
                 Some(PortRef::Number(number)) => Some(number),
                 _ => self.containers(workload).find_map(|it| declared(it, port).next()?.port.known().copied()),
             };
-            let Some(number @ (2112 | 9101..=9199 | 9404 | 9464)) = number else { return false };
+            let Some(number) = number.filter(|it| is_of_exporters(*it)) else { return false };
             let annotated = self.template_of(workload).and_then(|pods| pods.annotations.value("prometheus.io/port"));
             annotated.is_some_and(|it| it.parse() == Ok(number))
                 || self.monitors_of(service).any(|monitor| monitor.targets.contains(&PortRef::Number(number)))
@@ -248,6 +250,11 @@ impl ContainerRef<'_> {
 fn is_for_metrics(service: &str) -> bool {
     let name = ["-headless", "-service", "-svc"].iter().find_map(|end| service.strip_suffix(end)).unwrap_or(service);
     name == "metrics" || name.ends_with("-metrics") || name.ends_with("-exporter")
+}
+
+/// Whether libraries and exporters offer metrics on a port by default.
+fn is_of_exporters(port: i64) -> bool {
+    matches!(port, 2112 | 9101..=9199 | 9404 | 9464)
 }
 
 /// Ports on which clients look for a server.

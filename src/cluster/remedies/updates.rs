@@ -179,7 +179,9 @@ impl Cluster<'_> {
         if workload.is_per_node() {
             return format!("{ONE_LESS}{GAP_ON_NODES}");
         }
-        let or = "; or keep one free, or let an autoscaler add a node";
+        // A claim stays on the node of the old pod.
+        let is_held = self.held_claims(workload).next().is_some();
+        let or = if is_held { "" } else { "; or keep one free, or let an autoscaler add a node" };
         if pods == 1 { self.stop_first_advice(workload, or) } else { format!("{ONE_LESS}{or}") }
     }
 
@@ -262,6 +264,7 @@ impl Cluster<'_> {
                 || self.is_under_quota(workload)
                 || self.may_find_no_node(workload)
                 || self.uncounted_gpu(workload).is_some()
+                || self.listens_on_node(workload)
         };
         let one_by_one = || format!("write `type: {rolling}` and {ONE_LESS}, if two versions may run side by side");
         let obstacle = self.may_run_twice(workload).obstacle();

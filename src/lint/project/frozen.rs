@@ -4,6 +4,7 @@ use std::cell::LazyCell;
 
 use foldhash::HashSet;
 
+use crate::cluster::is_kustomization;
 use crate::finding::Severity;
 use crate::lint::File;
 use crate::lint::file::origin;
@@ -19,13 +20,22 @@ pub(super) fn settle(diagnostics: &mut [Diagnostic], files: &[Option<&File>]) {
         let locations = files.iter().flatten().map(|file| file.source.location());
         locations.filter_map(|location| location.strip_suffix("/Chart.yaml")).collect::<HashSet<&str>>()
     });
+    // Folders in which a kustomization applies a release, and not what was printed below them.
+    let ordering = LazyCell::new(|| {
+        let folders = |has: fn(&File) -> bool| {
+            files.iter().flatten().filter(move |it| has(it)).map(|it| folder_of(it.source.location()))
+        };
+        let built: HashSet<&str> = folders(|it| is_kustomization(it.source.location())).collect();
+        folders(|it| !it.releases.is_empty()).filter(|it| built.contains(it)).collect::<HashSet<&str>>()
+    });
     let is_written = |it: &&mut Diagnostic| it.severity > Severity::Info && it.built.is_none() && !it.is_live;
     for diagnostic in diagnostics.iter_mut().filter(is_written) {
         let place = diagnostic.finding.span;
         let Some(file) = files.get(place.source.0 as usize).copied().flatten() else { continue };
         let is_printed = origin::at(&file.origins, place).is_some_and(|origin| origin.renderer == Renderer::Helm);
+        let folder = folder_of(file.source.location());
         if diagnostic.rule.id == NOT_SERVED && is_of_the_past(file.source.within_project())
-            || is_printed && charts.contains(folder_of(file.source.location()))
+            || is_printed && (charts.contains(folder) || ordering.contains(folder_of(folder)))
         {
             diagnostic.severity = Severity::Info;
         }

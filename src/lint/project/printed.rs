@@ -5,8 +5,10 @@ use std::collections::BTreeMap;
 
 use crate::document::Document;
 use crate::lint::File;
-use crate::lint::worlds::Worlds;
 use crate::lint::worlds::orders::top;
+use crate::lint::worlds::paths::folder_of;
+use crate::lint::worlds::world::World;
+use crate::lint::worlds::{Worlds, is_below};
 use crate::model::{Body, Container, Object};
 use crate::report::Diagnostic;
 use crate::source::{SourceId, Span};
@@ -20,25 +22,32 @@ const OF_AN_OVERLAY: usize = 3;
 pub(super) fn settle(diagnostics: &mut [Diagnostic], worlds: &Worlds, files: &[Option<&File>]) {
     let file = |id: SourceId| files.get(id.0 as usize).copied().flatten();
     let by_outline = LazyCell::new(|| {
-        let mut by_outline: BTreeMap<_, Vec<&str>> = BTreeMap::new();
+        let mut by_outline: BTreeMap<_, Vec<&World>> = BTreeMap::new();
         for world in worlds.built().filter(|it| it.folder.is_some() && it.rendering.inputs.len() >= OF_AN_OVERLAY) {
             let top = world.rendering.inputs.first().and_then(|id| file(*id)).map(top);
-            by_outline.entry((top, outline(&world.file))).or_default().push(&world.rendering.name);
+            by_outline.entry((top, outline(&world.file))).or_default().push(world);
         }
         by_outline
     });
     let mut known: BTreeMap<SourceId, Option<String>> = BTreeMap::new();
-    let counts = |it: &&mut Diagnostic| it.built.is_none() && it.object.is_some() && !it.is_live;
+    let counts = |it: &&mut Diagnostic| it.object.is_some() && !it.is_live;
     for diagnostic in diagnostics.iter_mut().filter(counts) {
         let id = diagnostic.finding.span.source;
         let sources = known.entry(id).or_insert_with(|| {
-            let file = file(id).filter(|file| file.objects.len() > 1 && worlds.fate(id).is_none())?;
-            let names = by_outline.get(&(Some(top(file)), outline(file)))?;
+            let file = file(id).filter(|file| file.objects.len() > 1)?;
+            // One that is built itself has its source in a folder of its own.
+            let is_source = |world: &&&World| {
+                let is_inside = |it: &String| is_below(it, folder_of(file.source.location()));
+                worlds.fate(id).is_none()
+                    || !world.rendering.inputs.contains(&id) && world.folder.as_ref().is_some_and(is_inside)
+            };
+            let sources = by_outline.get(&(Some(top(file)), outline(file)))?.iter().filter(is_source);
+            let names: Vec<&str> = sources.map(|it| &*it.rendering.name).collect();
             let workload = file.objects.iter().find(|it| matches!(it.body, Body::Workload(_)))?;
-            is_sorted_at(file, workload.span).then(|| names.join("` or `"))
+            (!names.is_empty() && is_sorted_at(file, workload.span)).then(|| names.join("` or `"))
         });
         let Some(sources) = sources else { continue };
-        diagnostic.finding.repair = None;
+        diagnostic.drop_repair();
         diagnostic.finding.message.push_str(&format!("; change it in `{sources}`, which this file is built from"));
     }
 }
