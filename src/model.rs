@@ -61,8 +61,8 @@ pub use scaling::{Autoscaler, AutoscalerKind, Budget, TargetRef, Trigger, Vertic
 pub use selector::{Expression, Operator, Selector};
 pub use served::{ApiVersion, Gone, NEWER, Served, gone_with, served, served_in};
 pub use service::{
-    ApiService, Backend, Gateway, GatewayReference, Namespace, PersistentVolume, PersistentVolumeClaim, PriorityClass,
-    Route, Service, ServiceMonitor, ServicePort, StorageClass,
+    ApiService, Backend, Gateway, GatewayReference, Namespace, OldPath, PersistentVolume, PersistentVolumeClaim,
+    PriorityClass, Route, Service, ServiceMonitor, ServicePort, StorageClass,
 };
 pub(crate) use service::{names_file_system, never_attaches};
 pub(crate) use sole::{forbids_more, recreates_for_one};

@@ -453,7 +453,8 @@ impl File {
             return;
         }
         let is_called_so = [".gen.yaml", ".generated.yaml"].iter().any(|end| self.source.path.ends_with(end))
-            // As cdk8s writes it.
+            // As controller-gen and cdk8s write them.
+            || self.source.location().ends_with("config/webhook/manifests.yaml")
             || self.source.location().rsplit_once("dist/").is_some_and(|(_, name)| name.ends_with(".k8s.yaml"))
             || self.source.within_project().rsplit('/').skip(1).any(|folder| ["generated", "rendered"].contains(&folder));
         self.is_generated = is_called_so

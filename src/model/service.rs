@@ -3,6 +3,7 @@
 use super::field::{Field, Spanned};
 use super::pod::PortRef;
 use super::selector::{Expression, Selector};
+use crate::source::Span;
 
 /// A Service.
 #[derive(Clone, Debug)]
@@ -69,6 +70,8 @@ pub struct Route {
     pub hosts: Vec<String>,
     /// Whether the first of them is for whatever no rule is about, and called `backend` as before `networking.k8s.io/v1`.
     pub has_old_default: bool,
+    /// The first of its paths that is written as before that version.
+    pub old_path: Option<OldPath>,
     /// Whether its kind says that Traefik or Contour serves it.
     pub is_of_proxy: bool,
     /// Whether it has a path `/metrics`.
@@ -81,6 +84,15 @@ pub struct Route {
     pub target_type: Field<String>,
     /// `spec.parentRefs` of an HTTPRoute or the like, as far as they are Gateways.
     pub gateways: Vec<GatewayReference>,
+}
+
+/// A path of an Ingress that `networking.k8s.io/v1` does not take.
+#[derive(Copy, Clone, Debug)]
+pub struct OldPath {
+    /// Where it is written.
+    pub place: Span,
+    /// Whether its backend has a `serviceName`. If not, it lacks its `pathType`.
+    pub has_service_name: bool,
 }
 
 /// A Gateway as a route names it.

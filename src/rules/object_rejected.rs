@@ -1,6 +1,6 @@
 use crate::cluster::{Cluster, Feature, Of, Rejection, ServiceRejection, WorkloadRef, ZeroRejection, select_new};
 use crate::finding::{Finding, Severity};
-use crate::model::{Actions, Autoscaler, Service, Spanned, thousandths};
+use crate::model::{Actions, Autoscaler, Object, OldPath, Service, Spanned, thousandths};
 use crate::words::{OF_THE_PODS, ONE_ACTION};
 
 pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
@@ -21,6 +21,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         out.push(misnamed(&refused, name).about(object.subject()));
     }
     out.extend(cluster.services().filter_map(|service| of_service(cluster, service)));
+    out.extend(cluster.half_moved_ingresses().map(|(ingress, path)| of_ingress(ingress, path)));
     for autoscaler in cluster.autoscalers() {
         let Some((field, due)) = autoscaler.rejection() else {
             out.extend(without_target(cluster, autoscaler).or_else(|| to_zero(cluster, autoscaler)));
@@ -81,6 +82,23 @@ fn of_service(cluster: &Cluster, service: Of<'_, Service>) -> Option<Finding> {
             .help(format!("write `{due}`")),
     };
     Some(finding.about(service.subject()))
+}
+
+fn of_ingress(ingress: Of<'_, Object>, path: OldPath) -> Finding {
+    const TYPE: &str =
+        "`pathType: ImplementationSpecific` where a path has none: it then matches as in earlier versions";
+    let (why, help) = if path.has_service_name {
+        (
+            "a backend has `serviceName`, and no `service`",
+            "write each backend as `service: {name: …, port: {number: …}}`, and",
+        )
+    } else {
+        ("a path has no `pathType`", "add")
+    };
+    Finding::at(path.place, format!("the API server refuses {}: {why}", ingress.title()))
+        .label("as before `networking.k8s.io/v1`")
+        .help(format!("{help} {TYPE}"))
+        .about(ingress.subject())
 }
 
 fn without_target(cluster: &Cluster, autoscaler: Of<'_, Autoscaler>) -> Option<Finding> {

@@ -35,6 +35,9 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
             None if cluster.would_wait_out_grace(container.workload) => finding.help(format!(
                 "first let SIGTERM reach the program, or the gap of each update lasts the whole grace period; then set `terminationGracePeriodSeconds: {enough}`"
             )),
+            None if cluster.keeps_clients_waiting(container.workload) && !stop.serves_on => finding.help(format!(
+                "let it take less time, or set `terminationGracePeriodSeconds: {enough}` if the gap of each update may last that long: the next pod waits for this one"
+            )),
             None => finding
                 .help(format!("set `terminationGracePeriodSeconds: {enough}`, or let it take less time{later}"))
                 .repair(cluster.raise_grace(container.workload, enough)),

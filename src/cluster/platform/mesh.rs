@@ -26,6 +26,7 @@ const LINKERD_WAIT: &str = "config.alpha.linkerd.io/proxy-wait-before-exit-secon
 /// Dapr's sidecar stops answering the application at once, unless this says for how long it waits with that.
 /// Source: dapr/docs `reference/arguments-annotations-overview.md`.
 const DAPR_BLOCK: &str = "dapr.io/block-shutdown-duration";
+const DAPR_STOP: &str = "dapr.io/graceful-shutdown-seconds";
 
 /// How long a mesh's proxy goes on serving after the pod's deletion.
 pub struct ProxyDrain {
@@ -131,7 +132,14 @@ impl Cluster<'_> {
                 format!("annotate the pod with `{ISTIO_CONFIG}: '{{terminationDrainDuration: {seconds}s}}'`")
             }
             Mesh::Linkerd => format!("annotate the pod with `{LINKERD_WAIT}: \"{seconds}\"`"),
-            Mesh::Dapr => format!("annotate the pod with `{DAPR_BLOCK}: {seconds}s`"),
+            Mesh::Dapr => {
+                let behind = self.template_of(workload).and_then(|it| it.annotations.value(DAPR_STOP)?.parse().ok());
+                let ends = behind.map(|behind| seconds.saturating_add(behind));
+                let late = ends.filter(|ends| self.grace_of(workload).is_some_and(|it| it.seconds < *ends));
+                let grace =
+                    late.map(|ends| format!(", and set `terminationGracePeriodSeconds: {}`", ends.saturating_add(5)));
+                format!("annotate the pod with `{DAPR_BLOCK}: {seconds}s`{}", grace.unwrap_or_default())
+            }
         }
     }
 
@@ -151,7 +159,7 @@ impl Cluster<'_> {
     pub fn stop_time_of_dapr(&self, workload: WorkloadRef<'_>) -> Option<(u32, Span)> {
         let annotations = &self.template_of(workload)?.annotations;
         annotations.value("dapr.io/enabled").filter(|value| *value == "true")?;
-        let told = annotations.get("dapr.io/graceful-shutdown-seconds")?;
+        let told = annotations.get(DAPR_STOP)?;
         let blocks = annotations.value(DAPR_BLOCK).filter(|_| !watches_application(annotations));
         let blocks = blocks.and_then(go_duration).unwrap_or_default();
         Some((u32::try_from(blocks.as_secs()).ok()?.checked_add(told.value.known()?.parse().ok()?)?, told.place()))

@@ -1,6 +1,7 @@
 //! What the API server refuses in a workload, beside its update strategy.
 //! Source: kubernetes `pkg/apis/apps/validation/validation.go` and `pkg/apis/core/validation/validation.go`.
 
+mod ingress;
 mod required;
 mod service;
 mod values;

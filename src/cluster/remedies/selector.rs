@@ -1,8 +1,8 @@
 //! How a workload says which pods are its own.
 
 use crate::cluster::relations::release::lasting_labels;
-use crate::cluster::{Cluster, WorkloadRef};
-use crate::model::{Labels, Selector};
+use crate::cluster::{Cluster, Of, WorkloadRef};
+use crate::model::{Labels, Selector, Service};
 use crate::yaml::is_string;
 
 impl Cluster<'_> {
@@ -14,7 +14,12 @@ impl Cluster<'_> {
         // A selector that was copied from another workload would bring these pods what is meant for that one.
         let is_taken = workload.selector.as_ref().is_some_and(|selector| self.selects_others(workload, selector));
         let value = own.filter(|_| is_taken).unwrap_or(wanted);
-        match self.services_of(workload).find(|service| service.selector.as_ref().is_some_and(asks)).zip(own) {
+        // One that has pods of its own only selects these as their labels were copied.
+        let is_its = |service: &Of<'_, Service>| {
+            service.selector.as_ref().is_some_and(asks)
+                && self.workloads_of_service(*service).all(|it| it.is_called_as(workload))
+        };
+        match self.services_of(workload).find(is_its).zip(own) {
             Some((service, own)) => format!(
                 "write `{key}: {}` in `selector`, as {} has it; the selector of what exists already cannot change, so \
                  there write `{key}: {}` on the pods and in all that selects them",

@@ -8,8 +8,8 @@ use crate::model::fields::{
     SERVICE, SERVICE_PORT,
 };
 use crate::model::{
-    ApiService, Backend, Field, Gateway, GatewayReference, Metadata, PersistentVolume, PersistentVolumeClaim, PortRef,
-    Route, Service, ServiceMonitor, ServicePort, Spanned, placeholder,
+    ApiService, Backend, Field, Gateway, GatewayReference, Metadata, OldPath, PersistentVolume, PersistentVolumeClaim,
+    PortRef, Route, Service, ServiceMonitor, ServicePort, Spanned, placeholder,
 };
 use crate::yaml::Value;
 
@@ -61,6 +61,7 @@ pub(super) fn ingress(object: &Fields<'_, '_>, metadata: &Metadata) -> Route {
         return Route::default();
     };
     let (mut backends, mut hosts, mut has_metrics) = (Vec::new(), Vec::new(), false);
+    let mut old_path = None;
     let of_rest = |name| spec.fields(name, &INGRESS_BACKEND).and_then(|fields| ingress_backend(&fields));
     let old_default = of_rest("backend");
     let has_old_default = old_default.is_some();
@@ -70,12 +71,23 @@ pub(super) fn ingress(object: &Fields<'_, '_>, metadata: &Metadata) -> Route {
         let paths = rule.fields("http", &INGRESS_HTTP).map(|http| http.each("paths", &INGRESS_PATH));
         for path in paths.unwrap_or_default() {
             has_metrics |= path.get("path").is_some_and(|it| it.node.text().contains("/metrics"));
-            backends.extend(path.fields("backend", &INGRESS_BACKEND).and_then(|fields| ingress_backend(&fields)));
+            let backend = path.fields("backend", &INGRESS_BACKEND);
+            old_path = old_path.or_else(|| as_before(&path, backend.as_ref()?));
+            backends.extend(backend.as_ref().and_then(ingress_backend));
         }
     }
     let forwarded: Vec<Backend> = backends.iter().flat_map(|it| forwarded(it, metadata)).collect();
     backends.extend(forwarded);
-    Route { backends, has_old_default, has_metrics, hosts, class: spec.text("ingressClassName"), ..Route::default() }
+    let class = spec.text("ingressClassName");
+    Route { backends, has_old_default, old_path, has_metrics, hosts, class, ..Route::default() }
+}
+
+fn as_before(path: &Fields<'_, '_>, backend: &Fields<'_, '_>) -> Option<OldPath> {
+    let name = backend.get("serviceName").filter(|_| backend.get("service").is_none());
+    let lacks_type =
+        path.get("pathType").is_none() && path.entries().all(|it| ["backend", "path", "pathType"].contains(&it.key));
+    let place = name.map(At::place).or_else(|| lacks_type.then(|| path.place()))?.place();
+    Some(OldPath { place, has_service_name: name.is_some() })
 }
 
 /// The Services behind a backend that is an action of an Application Load Balancer.
