@@ -5,6 +5,7 @@ pub(super) mod audience;
 pub(super) mod backends;
 mod by_label;
 mod by_name;
+mod copied;
 pub(super) mod demand;
 pub(super) mod draft;
 pub(super) mod exposure;

@@ -9,12 +9,16 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         let (asked, title) = (asked(&port.value), service.title());
         let tls = if lost.lacks_tls() { "; if that expects TLS, the controller has to speak it" } else { "" };
         let is_apart = cluster.is_port_apart(&lost);
+        let own = cluster.unrouted_eponym(&lost);
         let finding = Finding::at(
             port.place(),
             format!("clients of {} get errors in place of {title}, which has no port {asked}", route.title()),
         )
         .label(format!("no port {asked}"))
         .help(match (meant.and_then(|meant| meant.port.known()), lacks) {
+            _ if let Some(own) = own => {
+                format!("name {}, which has that port and no route; or, if {title} is meant, one of its ports", own.title())
+            }
             _ if *is_heard => {
                 let is_unnamed = service.ports.iter().any(|port| port.name.is_absent());
                 let names = if is_unnamed { "; of several ports each needs a `name`" } else { "" };
@@ -46,7 +50,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
                 None => format!("ask for one of the ports of {title}"),
             },
         })
-        .repair(repair(&lost).filter(|_| !is_apart))
+        .repair(repair(&lost).filter(|_| !is_apart && own.is_none()))
         .because(service.ports.first().map_or_else(|| service.object.title(), |port| port.place.span), "what it has");
         out.push(finding.about(route.subject()));
     }

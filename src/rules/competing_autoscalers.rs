@@ -19,12 +19,21 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         let finding = Finding::at(target.block.place(), message)
             .label("a second autoscaler")
             .because(same.block.place(), "the other one has the same target")
-            .help(help(kept, spare))
+            .help(retarget(cluster, [kept, spare]).unwrap_or_else(|| help(kept, spare)))
             .about(spare.subject());
         // Files of one folder may be alternatives.
         let apart = spare.object.span.source != kept.object.span.source;
         out.push(if apart { finding.severity(Severity::Warning) } else { finding });
     }
+}
+
+fn retarget(cluster: &Cluster, both: [Of<'_, Autoscaler>; 2]) -> Option<String> {
+    let (copy, own) = both.into_iter().find_map(|it| Some((it, cluster.unscaled_eponym(it)?)))?;
+    Some(format!(
+        "let {} scale {}, which it is called after; if that is not meant, make one of the two",
+        copy.title(),
+        own.title()
+    ))
 }
 
 /// An HTTPScaledObject counts requests and nothing else.

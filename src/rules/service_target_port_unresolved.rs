@@ -34,6 +34,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
                 lost.refused(mistake).label("no name that a port can have").help(help).repair(repair)
             } else {
                 let finding = match (other, cluster.init_with_port(workload, name)) {
+                    _ if let Some(own) = cluster.unserved_eponym(service, port) => lost.of_other_pods(own),
                     (Some(other), _) => lost.of_other_protocol(cluster, other),
                     (None, Some(init)) => lost.of_init(init.name()),
                     (None, None) => lost.absent(cluster, &candidates),
@@ -98,6 +99,16 @@ impl Lost<'_> {
                 None if service.ports.len() > 1 => format!("{by_number}; else `protocol: {spoken}`"),
                 None => format!("write `protocol: {spoken}` here, or `protocol: {protocol}` at the container's port"),
             })
+    }
+
+    fn of_other_pods(&self, own: WorkloadRef<'_>) -> Finding {
+        let (name, pods) = (self.name, self.workload.title());
+        self.leads_nowhere(&format!(
+            "it selects the pods of {pods}, which have no {} port named `{name}`",
+            self.protocol
+        ))
+        .label(format!("no port `{name}`"))
+        .help(format!("select the pods of {}, which it is called after, and which have that port", own.title()))
     }
 
     fn of_init(&self, init: &str) -> Finding {

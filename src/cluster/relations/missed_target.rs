@@ -25,7 +25,7 @@ impl MissedTarget<'_> {
 
 impl Cluster<'_> {
     /// The namespace of an object, if a workload is the one that has strayed from it: nothing else is in its own, and more
-    /// is in that of the object.
+    /// is in that of the object; or the next two objects of its file are there.
     pub(crate) fn way_back<'o>(&self, workload: WorkloadRef<'_>, to: &'o Object) -> Option<&'o str> {
         let (own, other) = workload.object.namespace().zip(to.namespace().filter(|it| *it != "default"))?;
         let shared = self.shared_namespaces.get_or_init(|| {
@@ -36,7 +36,11 @@ impl Cluster<'_> {
             let again = named.filter(|(name, place)| first.entry(*name).or_insert(*place) != place);
             again.map(|(name, _)| name.to_owned()).collect()
         });
-        (!shared.contains(own) && shared.contains(other)).then_some(other)
+        let is_outvoted = || {
+            let is_there = |it: &Object| it.span.source == workload.object.span.source && it.namespace() == Some(other);
+            [1, 2].iter().all(|next| self.object(workload.id.saturating_add(*next)).is_some_and(is_there))
+        };
+        (!shared.contains(own) && shared.contains(other) || is_outvoted()).then_some(other)
     }
 
     /// Why an autoscaler certainly scales nothing.

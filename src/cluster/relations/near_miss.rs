@@ -51,9 +51,10 @@ impl Cluster<'_> {
     /// The nearest workload, at most in a neighbouring folder, that a budget's selector just misses. One that another
     /// budget guards is taken care of: it is not what was meant.
     pub fn near_miss<'c>(&'c self, from: &'c Object, selector: &'c Selector) -> Option<NearMiss<'c>> {
+        let meant = self.eponyms(from).find(|it| self.budgets_of(*it).next().is_none());
         self.near_misses(from, selector).find(|near| {
             let workload = near.workload();
-            let free = self.budgets_of(workload).next().is_none();
+            let free = self.budgets_of(workload).next().is_none() && meant.is_none_or(|it| it.is_called_as(workload));
             free && match near {
                 NearMiss::OneLabel { key, named_by, actual, .. } => {
                     let pods = self.template_of(workload).map(|template| &template.labels);
@@ -94,13 +95,16 @@ impl Cluster<'_> {
         own != its && !resembles(wanted, actual) && (are_called_so || self.has_custom_resource_near(budget, is_maker))
     }
 
-    /// A budget that guards nothing, and that was probably meant for a workload.
+    /// A budget that guards nothing, or only what another one does, and that was probably meant for a workload.
     pub fn stray_budget_of(&self, workload: WorkloadRef<'_>) -> Option<Of<'_, Budget>> {
         let strays = self.stray_budgets.get_or_init(|| {
             let budgets = self.linked(&self.all.others, budget);
-            let strays = budgets.filter(|budget| !budget.object.metadata.owned && self.guards_nothing(*budget));
+            let is_spare =
+                |budget| self.workloads_of_budget(budget).next().is_some_and(|it| self.budgets_of(it).nth(1).is_some());
+            let strays = budgets.filter(|it| !it.object.metadata.owned && (self.guards_nothing(*it) || is_spare(*it)));
             let meant = strays.flat_map(|budget| {
                 let meant: Vec<WorkloadRef<'_>> = match &budget.body.selector {
+                    Some(_) if is_spare(budget) => self.unguarded_eponym(budget).into_iter().collect(),
                     Some(selector) if selector.is_empty() => Vec::new(),
                     Some(selector) => {
                         let near = self.near_miss(budget.object, selector).map(|near| near.workload());
@@ -123,13 +127,7 @@ impl Cluster<'_> {
     }
 
     fn namesakes_of<'c>(&'c self, budget: Of<'c, Budget>) -> impl Iterator<Item = WorkloadRef<'c>> {
-        let name = budget.object.name();
-        let names = [name].into_iter().chain(["-pdb", "-budget"].iter().find_map(|kind| name.strip_suffix(kind)));
-        names.filter(|name| !name.is_empty()).flat_map(|name| self.workloads_named(name)).filter(move |workload| {
-            self.distance(workload.object, budget.object) <= Distance::Near
-                && self.share_namespace(workload.object, budget.object)
-                && self.budgets_of(*workload).next().is_none()
-        })
+        self.eponyms(budget.object).filter(|it| self.budgets_of(*it).next().is_none())
     }
 
     /// The workload that a Service was probably meant for. Parts of one application share most labels, and copies of it

@@ -296,6 +296,11 @@ impl Cluster<'_> {
 
     /// What to do about two budgets over the same pods.
     pub fn overlap_advice(&self, first: Of<'_, Budget>, second: Of<'_, Budget>) -> String {
+        if let Some((name, own)) =
+            [first, second].into_iter().find_map(|it| Some((it.object.name(), self.unguarded_eponym(it)?)))
+        {
+            return format!("let `{name}` select the pods of {}, which it is called after, and no others", own.title());
+        }
         let is_outside = |workload: WorkloadRef<'_>, other: Of<'_, Budget>| {
             self.budgets_of(workload).all(|budget| budget.id != other.id)
         };

@@ -14,12 +14,19 @@ impl Cluster<'_> {
         // A selector that was copied from another workload would bring these pods what is meant for that one.
         let is_taken = workload.selector.as_ref().is_some_and(|selector| self.selects_others(workload, selector));
         let value = own.filter(|_| is_taken).unwrap_or(wanted);
-        // One that has pods of its own only selects these as their labels were copied.
-        let is_its = |service: &Of<'_, Service>| {
-            service.selector.as_ref().is_some_and(asks)
-                && self.workloads_of_service(*service).all(|it| it.is_called_as(workload))
+        // One that is called after another workload only selects these pods as their labels were copied.
+        let is_of_other = |service: &Of<'_, Service>| {
+            self.eponyms(service.object).any(|it| !it.is_called_as(workload) && it.is_long_running())
         };
+        let is_its = |service: &Of<'_, Service>| service.selector.as_ref().is_some_and(asks) && !is_of_other(service);
         match self.services_of(workload).find(is_its).zip(own) {
+            Some((service, own)) if is_taken => {
+                format!(
+                    "write `{key}: {}` in `selector`, as {} has it: this one is for other pods",
+                    written(own),
+                    service.title()
+                )
+            }
             Some((service, own)) => format!(
                 "write `{key}: {}` in `selector`, as {} has it; the selector of what exists already cannot change, so \
                  there write `{key}: {}` on the pods and in all that selects them",

@@ -102,6 +102,7 @@ pub(super) const OF_TRIALS: &[&str] = &[
     "stg",
     "preview",
     "previews",
+    "review-app",
     "review-apps",
     "sandbox",
     "poc",
