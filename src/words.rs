@@ -71,7 +71,7 @@ pub(crate) fn write_instead(field: &str, amount: &Amount) -> String {
             Ok(number) => format!("write `{field}: {number}`, without quotes, or `{field}: {number}%`"),
             Err(_) => format!("write an integer or a percentage, such as `{field}: 25%`"),
         },
-        Amount::Percent(_) => format!("write `{field}: 100%`, or less"),
+        Amount::Percent(_) => format!("write a share below 100%, such as `{field}: 25%`"),
         Amount::Count(_) => format!("write `{field}: 1`"),
     }
 }

@@ -74,6 +74,7 @@ pub(super) fn mistake(command: &[&str]) -> Option<Ineffective> {
             continue;
         }
         let joined = matches!(basename(program), "sleep" | "nginx" | "kill" | "pkill")
+            && !command.get(index - 1).is_some_and(|before| is_own_language(before, word))
             && (["&&", ";", "|", "`"].iter().any(|operator| word.contains(operator)) || substitutes(word));
         // A script that reads no arguments runs as it would, but for where its output goes.
         let is_lost = word.contains('>') && is_shell_script(program);
@@ -85,20 +86,42 @@ pub(super) fn mistake(command: &[&str]) -> Option<Ineffective> {
     Some(Ineffective::UnexpandedVariable { reference, in_shell: false })
 }
 
+/// Whether a word has signs of a shell that the program reads itself: `nginx -g "daemon off;"`, `pkill -f "worker|beat"`.
+fn is_own_language(before: &str, word: &str) -> bool {
+    before == "-g" && word.ends_with(';')
+        || ["-f", "pkill"].contains(&before) && word.contains('|') && !word.contains([' ', ';', '&'])
+}
+
+/// Whether an item is all of a command that waits: `sleep 10`.
+fn is_whole_sleep(item: &str) -> bool {
+    item.split_once(' ').is_some_and(|(program, time)| basename(program) == "sleep" && time.parse::<u32>().is_ok())
+}
+
 /// The words of a command as a script. The value of an option, a path and an address stay one word each; anything else may be a piece
 /// of the script.
 pub fn join_words(command: &[&str]) -> String {
     let written = |(before, word): (&&str, &&str)| {
-        let is_value =
-            *before == "-c" || is_one_path(word) || before.starts_with('-') && !word.contains([';', '&', '|', '>']);
+        let is_own_command =
+            |it: &str| it.contains([' ', '/']) && !it.starts_with('-') && !it.contains([';', '&', '|', '>']);
+        if (is_whole_sleep(before) || is_whole_sleep(word)) && is_own_command(before) && is_own_command(word) {
+            return format!("; {word}");
+        }
+        let is_text = *before == "echo" && word.contains(['(', '\'']) && !word.contains('$');
+        let is_value = *before == "-c"
+            || is_one_path(word)
+            || (is_text || before.starts_with('-')) && !word.contains([';', '&', '|', '>']);
         let falls_apart = if word.contains([' ', '"']) { is_value } else { word.contains("://") && word.contains('&') };
+        let falls_apart = falls_apart || is_own_language(before, word);
         match (falls_apart && !word.starts_with(['"', '\'', '-']), word.contains(['$', '\''])) {
             (false, _) => (*word).to_owned(),
             (true, false) => format!("'{word}'"),
             (true, true) => format!("\"{}\"", word.replace('"', "\\\"")),
         }
     };
-    std::iter::once(&"").chain(command).zip(command).map(written).collect::<Vec<_>>().join(" ")
+    std::iter::once(&"").chain(command).zip(command).map(written).fold(String::new(), |script, word| {
+        let blank = if script.is_empty() || word.starts_with("; ") { "" } else { " " };
+        script + blank + &word
+    })
 }
 
 /// The words that were meant where the first one holds several, and a shell would do nothing but split it; also where
@@ -114,7 +137,9 @@ pub fn split_words(command: &[&str]) -> Option<Vec<String>> {
     let mut words = super::describe::words(simple);
     // `["sh, -c, sleep 10"]` is a list within its quotes.
     if words.first()?.ends_with(',') {
-        return rest.is_empty().then(|| line.split(", ").map(str::to_owned).collect());
+        let most = if is_shell(words.first()?.trim_end_matches(',')) { 3 } else { usize::MAX };
+        let parts = line.splitn(most, ',').map(str::trim).map(|it| within_quotes(it).unwrap_or(it));
+        return Some(parts.chain(rest.iter().copied()).map(str::to_owned).collect());
     }
     let calls_shell = is_shell(words.first()?);
     let is_fixed = |piece: &Piece| match piece {
@@ -136,7 +161,7 @@ pub fn split_words(command: &[&str]) -> Option<Vec<String>> {
         && option == "-c"
         && script.first().is_some_and(|first| !first.contains(' '))
     {
-        let script = script.join(" ");
+        let script = join_words(&script.iter().map(String::as_str).collect::<Vec<_>>());
         words.splice(2.., [script]);
     }
     only_splits.then_some(words)
@@ -147,8 +172,13 @@ pub(crate) fn joined_option<'w>(command: &[&'w str]) -> Option<(&'w str, String)
     let (&option, rest) = command.get(1..)?.split_first()?;
     let script = option.strip_prefix("-c ").filter(|_| command.first().is_some_and(|program| is_shell(program)))?;
     let script = script.trim();
-    let inside = |quote: char| script.strip_prefix(quote)?.strip_suffix(quote).filter(|inner| !inner.contains(quote));
-    Some((option, [&[inside('\'').or_else(|| inside('"')).unwrap_or(script)], rest].concat().join(" ")))
+    Some((option, [&[within_quotes(script).unwrap_or(script)], rest].concat().join(" ")))
+}
+
+/// A text without the quotes around all of it.
+fn within_quotes(text: &str) -> Option<&str> {
+    let inside = |quote: char| text.strip_prefix(quote)?.strip_suffix(quote).filter(|inner| !inner.contains(quote));
+    inside('\'').or_else(|| inside('"'))
 }
 
 /// `$(cat /run/app.pid)`, also when its words were split; `$(NAME)` is a mistake of its own.

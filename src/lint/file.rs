@@ -455,7 +455,7 @@ impl File {
         let is_called_so = [".gen.yaml", ".generated.yaml"].iter().any(|end| self.source.path.ends_with(end))
             // As controller-gen and cdk8s write them.
             || self.source.location().ends_with("config/webhook/manifests.yaml")
-            || self.source.location().rsplit_once("dist/").is_some_and(|(_, name)| name.ends_with(".k8s.yaml"))
+            || self.source.path.ends_with(".k8s.yaml") && self.source.location().rsplit('/').nth(1) == Some("dist")
             || self.source.within_project().rsplit('/').skip(1).any(|folder| ["generated", "rendered"].contains(&folder));
         self.is_generated = is_called_so
             || origin::forbids_changes(text)

@@ -1,6 +1,6 @@
 use std::time::Duration;
 
-use crate::cluster::Cluster;
+use crate::cluster::{Cluster, ContainerRef};
 use crate::finding::{Finding, Severity};
 use crate::words::seconds;
 
@@ -20,8 +20,10 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         let does = if takes == Duration::MAX { "never ends".to_owned() } else { format!("takes {}", seconds(takes)) };
         let own = cluster.grace_after(container, takes.as_secs().try_into().unwrap_or(i64::MAX));
         // All containers of the pod have one grace period.
-        let others = cluster.containers(container.workload).filter_map(|it| cluster.grace_beyond_default(it));
-        let enough = others.fold(own, i64::max).unsigned_abs();
+        let is_late =
+            |it: &ContainerRef<'_>| cluster.hook_of(*it).is_some_and(|it| it.duration.lower >= grace.duration());
+        let others = cluster.containers(container.workload).filter(is_late);
+        let enough = others.filter_map(|it| cluster.grace_beyond_default(it)).fold(own, i64::max).unsigned_abs();
         let mut finding = Finding::at(
             container.hook_place().unwrap_or_else(|| container.title()),
             format!(

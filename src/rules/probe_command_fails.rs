@@ -1,9 +1,12 @@
 use crate::cluster::{Cluster, Unstartable};
 use crate::finding::Finding;
 use crate::hook::split_words;
+use crate::model::Action;
 
 const BY_KUBELET: &str =
     "let the kubelet ask, by `httpGet`, `tcpSocket` or `grpc`, or call a program that the image has";
+
+const ALL_IN_SHELL: &str = "write `sh`, `-c` and the whole line as three items";
 
 pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
     for container in cluster.all_containers().filter(|container| container.workload.is_long_running()) {
@@ -11,16 +14,23 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         // Behind a startup probe that never succeeds, no other one runs.
         let failing = probes.into_iter().find_map(|(probe, of)| {
             let probe = probe.as_deref()?;
-            Some((probe.action.as_ref()?.place(), of, cluster.unstartable(container, probe)?))
+            Some((probe.action.as_ref()?, of, cluster.unstartable(container, probe)?))
         });
-        let Some((place, of, (program, why))) = failing else { continue };
+        let Some((action, of, (program, why))) = failing else { continue };
+        let Action::Exec { command } = &action.value else { continue };
+        let rest: Vec<&str> = command.iter().skip(1).filter_map(|it| it.known().map(String::as_str)).collect();
         let (cause, label, help) = match why {
             Unstartable::SeveralWords => (
                 "takes a whole command line for the name of a program".to_owned(),
                 "no shell reads this",
                 match (split_words(&[program]).is_some(), cluster.lacks_sh(container)) {
-                    (_, false) if program.ends_with("sh -c") => {
+                    (_, false) if program.contains("sh -c") => {
                         "write the shell and `-c` as two items, and its script as one"
+                    }
+                    (splits, false)
+                        if !rest.is_empty() && (!splits || rest.iter().any(|it| ["&&", "|", "||"].contains(it))) =>
+                    {
+                        ALL_IN_SHELL
                     }
                     (true, false) => "write each word as an item of `command`",
                     (true, true) => {
@@ -29,6 +39,12 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
                     (false, false) if program.contains("$(") => {
                         "put `sh` and `-c` in front of the line, and write each variable as `$NAME`"
                     }
+                    (false, false)
+                        if program.contains('(')
+                            || program.split(' ').any(|it| it.contains("://") && it.contains('&')) =>
+                    {
+                        "put `sh` and `-c` in front of the line, and single quotes around each word with `&` or `(` that is for the program"
+                    }
                     (false, false) => "put `sh` and `-c` in front of the line",
                     (false, true) => BY_KUBELET,
                 },
@@ -36,17 +52,14 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
             Unstartable::Builtin => (
                 format!("runs `{program}`, which only a shell knows"),
                 "no shell reads this",
-                if cluster.lacks_sh(container) {
-                    BY_KUBELET
-                } else {
-                    "write `sh`, `-c` and the whole line as three items"
-                },
+                if cluster.lacks_sh(container) { BY_KUBELET } else { ALL_IN_SHELL },
             ),
             Unstartable::OfCompose => (
                 format!("runs `{program}`, which only Docker knows"),
                 "cannot be started",
                 match program {
                     _ if cluster.lacks_sh(container) => BY_KUBELET,
+                    "CMD" if rest.first().is_some_and(|it| it.contains(' ')) => "write `sh` and `-c` in place of `CMD`",
                     "CMD" => "remove `CMD`",
                     _ => "write `sh` and `-c` in place of `CMD-SHELL`",
                 },
@@ -67,7 +80,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         };
         let name = container.name();
         let message = format!("container `{name}` is never Ready, and no update ends: its {of} probe {cause}");
-        let finding = Finding::at(place, message).label(label).help(help).about(container.subject());
+        let finding = Finding::at(action.place(), message).label(label).help(help).about(container.subject());
         out.push(match container.image.place().filter(|_| why == Unstartable::NotInImage) {
             Some(image) => finding.because(image, format!("an image without `{program}`")),
             None => finding,

@@ -18,7 +18,11 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
                 ),
             )
             .label("not allowed in a readinessProbe")
-            .help("remove the line, or move it to the livenessProbe or the pod's spec")
+            .help(if cluster.has_hook(container) {
+                "remove the line; in the livenessProbe or the pod's spec it has to leave time for the preStop hook"
+            } else {
+                "remove the line, or move it to the livenessProbe or the pod's spec"
+            })
             .repair(Repair::safe(format!("remove `{FIELD}`")).remove(probe.block.span, &[FIELD]))
             .about(container.subject()),
         );

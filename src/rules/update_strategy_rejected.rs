@@ -9,10 +9,11 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         let refused = format!("the API server refuses {}, so no update arrives", workload.title());
         let kind = &workload.object.kind.value;
         let would_drop_all = |strategy: &str| {
-            strategy == "Recreate"
-                && cluster.replicas_of(workload).lowest > Some(1)
-                && cluster.exposure_of(workload).is_some()
-                && !cluster.has_reason_for_turns(workload)
+            let pods = cluster.replicas_of(workload).lowest.filter(|pods| *pods > 1);
+            let is_missed = |pods| {
+                !cluster.has_reason_for_turns(workload) || cluster.gap_severity(workload, pods) > Some(Severity::Info)
+            };
+            strategy == "Recreate" && cluster.exposure_of(workload).is_some() && pods.is_some_and(is_missed)
         };
         let finding = match refusal {
             StrategyRefusal::Kind(written, [rolling, other], meant) => {
@@ -36,9 +37,10 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
             .label("not allowed here")
             .because(written.place(), "the type")
             .help(if would_drop_all(written) {
-                "write `type: RollingUpdate`; or remove the `rollingUpdate` block, if each update may stop all pods"
+                let rolling = cluster.recreate_advice(workload);
+                format!("{rolling}; or remove the `rollingUpdate` block, if each update may stop all pods")
             } else {
-                "remove the `rollingUpdate` block"
+                "remove the `rollingUpdate` block".to_owned()
             })
             .repair(workload.strategy.block.as_ref().filter(|_| !would_drop_all(written)).map(|strategy| {
                 // Unless old pods have to stop first, the other half may be what is meant.

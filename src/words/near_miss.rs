@@ -89,7 +89,7 @@ impl Stray<'_> {
                 format!("select labels of the pod template, or add `{key}` to it")
             }),
         };
-        let finding = match cluster.lender_of_labels(workload).filter(|_| !matches!(near, NearMiss::Namespace(_))) {
+        let finding = match cluster.lender_of_labels(self.object, workload).filter(|_| !matches!(near, NearMiss::Namespace(_))) {
             Some(lender) => finding.repair(None).help(format!(
                 "give the pods of {other} labels of their own, and select these: they have those of {}; its `selector` changes with them, for which it has to be created anew",
                 lender.title()

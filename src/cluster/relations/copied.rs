@@ -5,7 +5,7 @@ use super::backends::LostPort;
 use super::exposure::declares;
 use super::near_miss::without_kind;
 use crate::cluster::{Cluster, Distance, Of, WorkloadRef, service};
-use crate::model::{Autoscaler, Budget, Object, PortRef, Service, ServicePort};
+use crate::model::{Autoscaler, Body, Object, PodTemplate, PortRef, Service, ServicePort};
 
 impl Cluster<'_> {
     /// The workloads near an object that it is called after.
@@ -16,61 +16,86 @@ impl Cluster<'_> {
         })
     }
 
-    /// The workload that a Service is called after, if that has none, and declares what one of its ports leads to.
+    /// The workload that a Service is called after, if that runs, has none, and declares what one of its ports leads to.
     pub fn unserved_eponym<'c>(&'c self, service: Of<'c, Service>, port: &ServicePort) -> Option<WorkloadRef<'c>> {
-        self.eponyms(service.object)
-            .find(|it| self.services_of(*it).next().is_none() && self.containers(*it).any(|own| declares(own, port)))
+        self.eponyms(service.object).find(|it| {
+            self.services_of(*it).next().is_none()
+                && self.replicas_of(*it).lowest != Some(0)
+                && self.containers(*it).any(|own| declares(own, port))
+        })
     }
 
-    /// The same for a budget.
-    pub fn unguarded_eponym<'c>(&'c self, budget: Of<'c, Budget>) -> Option<WorkloadRef<'c>> {
-        self.eponyms(budget.object).find(|it| self.budgets_of(*it).next().is_none())
+    /// The one that a budget is called after, if that has replicas, and no budget.
+    pub fn unguarded_eponym<'c>(&'c self, budget: &'c Object) -> Option<WorkloadRef<'c>> {
+        self.eponyms(budget).find(|it| it.is_replicated() && self.budgets_of(*it).next().is_none())
     }
 
-    /// The same for an autoscaler.
+    /// The same for an autoscaler. It may be called after the broker that it asks, which takes no further pod.
     pub fn unscaled_eponym<'c>(&'c self, autoscaler: Of<'c, Autoscaler>) -> Option<WorkloadRef<'c>> {
-        self.eponyms(autoscaler.object).find(|it| it.is_replicated() && self.autoscalers_of(*it).next().is_none())
+        self.eponyms(autoscaler.object).find(|it| {
+            it.is_replicated() && self.autoscalers_of(*it).next().is_none() && self.obstacles(*it).is_empty()
+        })
     }
 
-    /// The Service that a route or one of its hosts is called after, if no route leads to it, and it has the port that is asked for.
-    pub fn unrouted_eponym<'c>(
-        &'c self,
-        LostPort { route, service: asked, port, .. }: &LostPort<'c>,
-    ) -> Option<Of<'c, Service>> {
-        let hosts = || route.body.hosts.iter().filter_map(|host| host.split('.').next());
-        let is_called_so = |name: &str| {
-            name == stem(route.object) || hosts().any(|host| name == host || name.rsplit('-').next() == Some(host))
-        };
+    /// The Service that a route or one of its hosts is called after, if no route leads to it, and it has the port that is asked
+    /// for. Not one that a proxy stands in front of, perhaps for the login.
+    pub fn unrouted_eponym<'c>(&'c self, lost: &LostPort<'c>) -> Option<Of<'c, Service>> {
+        let LostPort { route, service: asked, port, .. } = lost;
+        if ["auth", "gateway", "proxy"].iter().any(|word| asked.object.name().contains(word)) {
+            return None;
+        }
+        let family = without_kind(asked.object.name()).rsplit_once('-').map(|(family, _)| family);
+        let hosts = route.body.hosts.iter().filter_map(|host| host.split('.').next());
+        let stems = hosts.flat_map(|host| [Some(host.to_owned()), family.map(|it| format!("{it}-{host}"))]).flatten();
+        let stems = stems.chain([stem(route.object).to_owned()]);
         let is_it = |own: &ServicePort| match &port.value {
             PortRef::Number(number) => own.port.known() == Some(number),
             PortRef::Name(name) => own.name.known() == Some(name),
         };
-        self.linked(&self.all.services, service).find(|other| {
-            other.ports.iter().any(is_it)
-                && is_called_so(without_kind(other.object.name()))
-                && self.routes_of(*other).next().is_none()
-                && self.distance(other.object, asked.object) <= Distance::Near
-                && self.share_namespace(other.object, asked.object)
+        let is_behind =
+            |other| self.callers_of(other).any(|id| self.workloads_of_service(*asked).any(|it| it.id == id));
+        stems.flat_map(|stem| ["", "-service", "-svc"].map(|end| format!("{stem}{end}"))).find_map(|name| {
+            self.linked(self.lookup().named(&name), service).find(|other| {
+                other.object.name() == name
+                    && other.ports.iter().any(is_it)
+                    && self.routes_of(*other).next().is_none()
+                    && self.distance(other.object, asked.object) <= Distance::Near
+                    && self.share_namespace(other.object, asked.object)
+                    && !is_behind(*other)
+            })
         })
     }
 
-    /// Another workload whose pods have all labels of those of one, and that is called after one of these while this one is not.
-    pub(crate) fn lender_of_labels<'c>(&'c self, workload: WorkloadRef<'c>) -> Option<WorkloadRef<'c>> {
-        let own = &self.template_of(workload)?.labels;
-        let values = || own.entries.iter().filter_map(|label| label.value.known());
-        let is_named = |it: WorkloadRef<'_>| values().any(|value| value == without_kind(it.object.name()));
-        let selector = workload.body.selector.as_ref().filter(|_| !is_named(workload))?;
-        let mut others = self.neighbours_selected(workload.object, selector);
-        let found = others.find(|(other, labels, _)| {
-            is_named(*other)
-                && own.entries.iter().all(|it| labels.value(&it.key) == it.value.known().map(String::as_str))
-        });
-        found.map(|(other, ..)| other)
+    /// Where an object is called after a workload: another one that the labels of its pods are called after, and whose pods have
+    /// all of them.
+    pub(crate) fn lender_of_labels<'c>(
+        &'c self,
+        object: &'c Object,
+        workload: WorkloadRef<'c>,
+    ) -> Option<WorkloadRef<'c>> {
+        let own = &self.template_of(workload)?.labels.entries;
+        let values = || own.iter().filter_map(|label| label.value.known());
+        if stem(object) != stem(workload.object) || values().any(|value| value == stem(workload.object)) {
+            return None;
+        }
+        let has_all = |pods: &PodTemplate| {
+            own.iter().all(|it| pods.labels.value(&it.key) == it.value.known().map(String::as_str))
+        };
+        values().flat_map(|value| self.workloads_named(value)).find(|other| {
+            !other.is_called_as(workload)
+                && self.template_of(*other).is_some_and(has_all)
+                && self.distance(other.object, workload.object) <= Distance::Near
+                && self.share_namespace(other.object, workload.object)
+        })
     }
 }
 
 /// The name of an object without a word for its kind.
 fn stem(object: &Object) -> &str {
-    const ENDS: &[&str] = &["-autoscaler", "-hpa", "-ingress", "-route", "-scaledobject", "-scaler"];
-    ENDS.iter().find_map(|end| object.name().strip_suffix(end)).unwrap_or_else(|| without_kind(object.name()))
+    let ends: &[&str] = match object.body {
+        Body::Autoscaler(_) => &["-autoscaler", "-hpa", "-scaledobject", "-scaler"],
+        Body::Route(_) => &["-ingress", "-route"],
+        _ => &[],
+    };
+    ends.iter().find_map(|end| object.name().strip_suffix(end)).unwrap_or_else(|| without_kind(object.name()))
 }

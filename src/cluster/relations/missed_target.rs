@@ -25,7 +25,7 @@ impl MissedTarget<'_> {
 
 impl Cluster<'_> {
     /// The namespace of an object, if a workload is the one that has strayed from it: nothing else is in its own, and more
-    /// is in that of the object; or the next two objects of its file are there.
+    /// is in that of the object; or it opens its file, and the next two objects are there.
     pub(crate) fn way_back<'o>(&self, workload: WorkloadRef<'_>, to: &'o Object) -> Option<&'o str> {
         let (own, other) = workload.object.namespace().zip(to.namespace().filter(|it| *it != "default"))?;
         let shared = self.shared_namespaces.get_or_init(|| {
@@ -37,8 +37,11 @@ impl Cluster<'_> {
             again.map(|(name, _)| name.to_owned()).collect()
         });
         let is_outvoted = || {
-            let is_there = |it: &Object| it.span.source == workload.object.span.source && it.namespace() == Some(other);
-            [1, 2].iter().all(|next| self.object(workload.id.saturating_add(*next)).is_some_and(is_there))
+            let beside = |by| {
+                let object = self.object(workload.id.checked_add_signed(by)?);
+                object.filter(|it| it.span.source == workload.object.span.source)
+            };
+            beside(-1).is_none() && [1, 2].iter().all(|by| beside(*by).is_some_and(|it| it.namespace() == Some(other)))
         };
         (!shared.contains(own) && shared.contains(other) || is_outvoted()).then_some(other)
     }

@@ -51,10 +51,9 @@ impl Cluster<'_> {
     /// The nearest workload, at most in a neighbouring folder, that a budget's selector just misses. One that another
     /// budget guards is taken care of: it is not what was meant.
     pub fn near_miss<'c>(&'c self, from: &'c Object, selector: &'c Selector) -> Option<NearMiss<'c>> {
-        let meant = self.eponyms(from).find(|it| self.budgets_of(*it).next().is_none());
-        self.near_misses(from, selector).find(|near| {
+        let is_meant = |near: &NearMiss<'_>| {
             let workload = near.workload();
-            let free = self.budgets_of(workload).next().is_none() && meant.is_none_or(|it| it.is_called_as(workload));
+            let free = self.budgets_of(workload).next().is_none();
             free && match near {
                 NearMiss::OneLabel { key, named_by, actual, .. } => {
                     let pods = self.template_of(workload).map(|template| &template.labels);
@@ -79,7 +78,13 @@ impl Cluster<'_> {
                 }
                 NearMiss::Namespace(_) => true,
             }
-        })
+        };
+        // The one that it is called after comes first.
+        let own = self.unguarded_eponym(from);
+        let mut all = self.near_misses(from, selector).filter(is_meant);
+        let first = all.next()?;
+        let is_own = |near: &NearMiss<'_>| own.is_some_and(|it| it.is_called_as(near.workload()));
+        if own.is_none() || is_own(&first) { Some(first) } else { all.find(is_own).or(Some(first)) }
     }
 
     /// Whether a budget that wants another value than a workload's pods have may be for pods that an operator or the
@@ -104,7 +109,7 @@ impl Cluster<'_> {
             let strays = budgets.filter(|it| !it.object.metadata.owned && (self.guards_nothing(*it) || is_spare(*it)));
             let meant = strays.flat_map(|budget| {
                 let meant: Vec<WorkloadRef<'_>> = match &budget.body.selector {
-                    Some(_) if is_spare(budget) => self.unguarded_eponym(budget).into_iter().collect(),
+                    Some(_) if is_spare(budget) => self.unguarded_eponym(budget.object).into_iter().collect(),
                     Some(selector) if selector.is_empty() => Vec::new(),
                     Some(selector) => {
                         let near = self.near_miss(budget.object, selector).map(|near| near.workload());

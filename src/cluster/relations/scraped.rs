@@ -156,7 +156,7 @@ impl Cluster<'_> {
     }
 
     /// The workloads of such containers.
-    fn callers_of<'c>(&'c self, service: Of<'c, Service>) -> impl Iterator<Item = u32> {
+    pub(super) fn callers_of<'c>(&'c self, service: Of<'c, Service>) -> impl Iterator<Item = u32> {
         let behind = LazyCell::new(move || self.workloads_of_service(service).map(|it| it.id).collect::<HashSet<_>>());
         let callers = self.callers.get_or_init(|| self.find_callers()).get(service.object.name());
         callers.into_iter().flatten().copied().filter(move |id| !behind.contains(id))
@@ -182,7 +182,8 @@ impl Cluster<'_> {
     pub(super) fn is_scraped(&self, service: Of<'_, Service>, port: &ServicePort) -> bool {
         let name = port.name.known().map_or("", String::as_str);
         let number = |port: &ServicePort| port.port.known().copied();
-        let is_of_exporter = || number(port).is_some_and(is_of_exporters) && !self.is_called(service);
+        let is_of_exporter =
+            || number(port).is_some_and(is_of_exporters) && self.is_inside(service) && !self.is_called(service);
         let for_clients = ["http", "web", "grpc", "api", "tcp", "app"].iter().any(|word| name.starts_with(word))
             && !is_of_exporter()
             || number(port).is_some_and(|number| USUAL.contains(&number));

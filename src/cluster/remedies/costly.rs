@@ -183,7 +183,7 @@ impl Cluster<'_> {
             may_be_for_data && has_no_copy()
                 || is_alone && speaks_of(mount, OF_OWN_FILES) && !speaks_of(mount, &["cache", "static", "tmp"])
                 || speaks_of(mount, OF_QUEUES)
-                || speaks_of(mount, &["uploads"]) && !speaks_of(mount, &["temp", "tmp"])
+                || speaks_of(mount, &["uploads"]) && !speaks_of(mount, &["cache", "temp", "tmp"])
                 || is_of_shipper(mount)
                     && (speaks_of(mount, &["buffer", "buffers"])
                         || !workload.is_per_node() && speaks_of(mount, &["data", "tmpdata"]))

@@ -43,6 +43,12 @@ impl Cluster<'_> {
             Some(Action::Exec { .. }) if self.is_on_windows(container) => {
                 format!("put `{}` in front of the hook's command, in one script", start_sleep(delay))
             }
+            Some(Action::Exec { .. })
+                if self.lacks_sh(container) && self.hook_of(container).is_some_and(|it| it.stops.is_some()) =>
+            {
+                let sleep = self.advise_delay(container, delay, Step::Replace);
+                return format!("its image has no shell to wait in: if the stop signal ends it as gently, {sleep}");
+            }
             Some(Action::Exec { .. }) => self.command_advice(container, delay),
             Some(_) => {
                 format!("let a command take the place of the hook's request, which waits {delay} s and then sends it")

@@ -297,7 +297,7 @@ impl Cluster<'_> {
     /// What to do about two budgets over the same pods.
     pub fn overlap_advice(&self, first: Of<'_, Budget>, second: Of<'_, Budget>) -> String {
         if let Some((name, own)) =
-            [first, second].into_iter().find_map(|it| Some((it.object.name(), self.unguarded_eponym(it)?)))
+            [first, second].into_iter().find_map(|it| Some((it.object.name(), self.unguarded_eponym(it.object)?)))
         {
             return format!("let `{name}` select the pods of {}, which it is called after, and no others", own.title());
         }

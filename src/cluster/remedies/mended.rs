@@ -28,6 +28,12 @@ impl Cluster<'_> {
             return (step, repair);
         };
         let words: Vec<&str> = words.iter().map(String::as_str).collect();
+        if meant.stops.is_some() && self.native_sidecars(container.workload).any(|it| it.index == container.index) {
+            return (
+                "remove the hook: once it runs, it stops the sidecar before the containers that need it".to_owned(),
+                None,
+            );
+        }
         let delay = meant.finite_delay();
         if self.lacks_sleep(container)
             && self.hook_only_sleeps(container)

@@ -57,7 +57,7 @@ impl<'w> Fellows<'w> {
         })
     }
 
-    /// Whether a kustomization has what a finding in a plain file takes for absent. One with a workload of the same name
+    /// Whether a kustomization has what a finding in a plain file takes for absent. One with the same workload
     /// takes the file's place.
     pub(in crate::lint) fn answer_plain(
         &self,

@@ -20,22 +20,24 @@ pub(super) fn settle(diagnostics: &mut [Diagnostic], files: &[Option<&File>]) {
         let locations = files.iter().flatten().map(|file| file.source.location());
         locations.filter_map(|location| location.strip_suffix("/Chart.yaml")).collect::<HashSet<&str>>()
     });
-    // Folders in which a kustomization applies a release, and not what was printed below them.
+    // Releases by their folders, where a kustomization applies these, and not what was printed below them.
     let ordering = LazyCell::new(|| {
-        let folders = |has: fn(&File) -> bool| {
-            files.iter().flatten().filter(move |it| has(it)).map(|it| folder_of(it.source.location()))
-        };
-        let built: HashSet<&str> = folders(|it| is_kustomization(it.source.location())).collect();
-        folders(|it| !it.releases.is_empty()).filter(|it| built.contains(it)).collect::<HashSet<&str>>()
+        let all = || files.iter().flatten().map(|it| (it, it.source.location()));
+        let built: HashSet<&str> =
+            all().filter(|(_, path)| is_kustomization(path)).map(|(_, it)| folder_of(it)).collect();
+        let releases =
+            all().flat_map(|(file, path)| file.releases.iter().map(|it| (folder_of(path), it.name.as_str())));
+        releases.filter(|(folder, _)| built.contains(folder)).collect::<HashSet<_>>()
     });
     let is_written = |it: &&mut Diagnostic| it.severity > Severity::Info && it.built.is_none() && !it.is_live;
     for diagnostic in diagnostics.iter_mut().filter(is_written) {
         let place = diagnostic.finding.span;
         let Some(file) = files.get(place.source.0 as usize).copied().flatten() else { continue };
-        let is_printed = origin::at(&file.origins, place).is_some_and(|origin| origin.renderer == Renderer::Helm);
+        let printed = origin::at(&file.origins, place).filter(|origin| origin.renderer == Renderer::Helm);
+        let chart = printed.and_then(|origin| origin.path.split('/').next());
         let folder = folder_of(file.source.location());
         if diagnostic.rule.id == NOT_SERVED && is_of_the_past(file.source.within_project())
-            || is_printed && (charts.contains(folder) || ordering.contains(folder_of(folder)))
+            || chart.is_some_and(|it| charts.contains(folder) || ordering.contains(&(folder_of(folder), it)))
         {
             diagnostic.severity = Severity::Info;
         }

@@ -79,7 +79,7 @@ pub(super) fn ingress(object: &Fields<'_, '_>, metadata: &Metadata) -> Route {
     let forwarded: Vec<Backend> = backends.iter().flat_map(|it| forwarded(it, metadata)).collect();
     backends.extend(forwarded);
     let class = spec.text("ingressClassName");
-    Route { backends, has_old_default, old_path, has_metrics, hosts, class, ..Route::default() }
+    Route { backends, hosts, has_old_default, old_path, has_metrics, class, ..Route::default() }
 }
 
 fn as_before(path: &Fields<'_, '_>, backend: &Fields<'_, '_>) -> Option<OldPath> {
