@@ -86,6 +86,12 @@ pub(in crate::cluster) static DEMOS: LazyLock<Vec<Named>> =
 /// Programs that people run at home, by the names of their images.
 pub(in crate::cluster) static AT_HOME: LazyLock<Vec<Named>> =
     LazyLock::new(|| rows(include_str!("../../../data/at-home.yaml")));
+/// Servers for which SIGTERM is the signal to stop at once.
+pub(in crate::cluster) static ABRUPT: LazyLock<Vec<Named>> =
+    LazyLock::new(|| rows(include_str!("../../../data/abrupt.yaml")));
+/// Applications that bring their database to their own version when they start.
+pub(in crate::cluster) static MIGRATING: LazyLock<Vec<Named>> =
+    LazyLock::new(|| rows(include_str!("../../../data/migrating.yaml")));
 
 /// Whether a name is in a list.
 pub(in crate::cluster) fn holds(list: &[Named], name: &str) -> bool {
@@ -146,6 +152,8 @@ mod tests {
             (&OFFICIAL, include_str!("../../../data/official-images.yaml")),
             (&DEMOS, include_str!("../../../data/demos.yaml")),
             (&AT_HOME, include_str!("../../../data/at-home.yaml")),
+            (&ABRUPT, include_str!("../../../data/abrupt.yaml")),
+            (&MIGRATING, include_str!("../../../data/migrating.yaml")),
             (&WAKING_KEYS, include_str!("../../../data/waking-keys.yaml")),
         ] {
             assert_eq!(list.len(), written_rows(text), "{text}");

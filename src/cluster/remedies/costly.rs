@@ -1,5 +1,6 @@
 //! Updates that cost data, or an outage. Any change of a pod starts one, so no repair makes such a change.
 
+use crate::cluster::platform::data::{MIGRATING, holds};
 use crate::cluster::platform::image::Image;
 use crate::cluster::platform::stores::{Data, Store};
 use crate::cluster::{Cluster, ContainerRef, Need, StrategyKind, WorkloadRef};
@@ -23,9 +24,6 @@ const SHIPPERS: &[&str] = &["fluent", "fluentd", "logstash", "vector", "vmagent"
 /// Applications that write what their users upload to a folder of their own.
 /// Source: the `README.md` of each in docker-library/docs.
 const WITH_UPLOADS: &[&str] = &["drupal", "joomla", "matomo", "mediawiki", "nextcloud", "odoo", "redmine", "wordpress"];
-
-/// Others that bring their database to their own version when they start.
-const MIGRATING: &[&str] = &["gitea", "gitlab-ce", "gitlab-ee", "keycloak", "metabase"];
 
 /// Commands of Laravel, Prisma and Rails that empty a database.
 const WIPES: &[&str] = &["db:drop", "db:reset", "db:wipe", "migrate reset", "migrate:fresh", "migrate:refresh"];
@@ -66,7 +64,7 @@ impl Cluster<'_> {
                 && container.pull_policy.known().is_none_or(|policy| policy == "Always")
                 && (store == Some(container.index)
                     || WITH_UPLOADS.contains(&image.name)
-                    || MIGRATING.contains(&image.name))
+                    || holds(&MIGRATING, image.name))
         })
     }
 

@@ -1,5 +1,6 @@
 //! How a program takes the place of the shell that starts it.
 
+use crate::cluster::platform::data::{ABRUPT, holds};
 use crate::cluster::{Cluster, ContainerRef, Process, whole_seconds};
 use crate::model::{Action, Field, Probe};
 use crate::repair::Repair;
@@ -9,21 +10,6 @@ const SHELLS: &[&str] = &["ash", "bash", "dash", "sh", "zsh"];
 
 /// What only a shell can run. Behind `exec` it is looked for as a file, and the container ends.
 const BUILTINS: &[&str] = &["builtin", "command", "eval", "read", "time"];
-
-/// Servers for which SIGTERM is the signal to stop at once.
-const ABRUPT: &[&str] = &[
-    "apache2-foreground",
-    "daphne",
-    "envoy",
-    "haproxy",
-    "httpd",
-    "httpd-foreground",
-    "nginx",
-    "openresty",
-    "php-fpm",
-    "unicorn",
-    "uwsgi",
-];
 
 /// From this grace period on, somebody has chosen it for long work.
 const LONG: i64 = 120;
@@ -88,7 +74,7 @@ impl Process<'_> {
         let has_own_signal = container.lifecycle.as_ref().is_some_and(|it| !it.stop_signal.is_absent())
             || container.parsed_image().and_then(|image| image.stop_signal()).is_some_and(|it| it != "SIGTERM");
         let mut programs = self.entry.command.iter().take(3).filter_map(|word| word.rsplit('/').next());
-        !has_own_signal && programs.any(|program| ABRUPT.contains(&program))
+        !has_own_signal && programs.any(|program| holds(&ABRUPT, program))
     }
 
     /// The shell's script with `exec` before its last command, where that is simple.
