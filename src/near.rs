@@ -12,8 +12,12 @@ pub(crate) fn nearest<'a>(name: &str, candidates: impl Iterator<Item = &'a str>)
 
 /// The same among the names of objects, which often begin and end alike: `shop-loki-config` is not `shop-proxy-config`.
 pub(crate) fn nearest_object<'a>(name: &str, candidates: impl Iterator<Item = &'a str>) -> Option<&'a str> {
-    let near: Vec<&str> = candidates.filter(|other| may_be_meant(name, other)).collect();
-    nearest(name, near.iter().copied()).or_else(|| with_prefix(name, near.into_iter()))
+    const OF_TRIALS: &[&str] = &["canary", "debug", "preview", "shadow"];
+    let is_trial = |other: &&str| other.split('-').any(|word| OF_TRIALS.contains(&word) && !name.contains(word));
+    // What is tried beside an object is only meant where nothing else is.
+    let (trials, others): (Vec<&str>, Vec<&str>) = candidates.filter(|it| may_be_meant(name, it)).partition(is_trial);
+    let best = |near: Vec<&'a str>| nearest(name, near.iter().copied()).or_else(|| with_prefix(name, near.into_iter()));
+    best(others).or_else(|| best(trials))
 }
 
 /// The only name that has words in front of another one: `shop-db` for `db`.
@@ -73,7 +77,13 @@ pub(crate) fn is_slip_of_file(one: &str, other: &str) -> bool {
 
 #[cfg(test)]
 mod tests {
-    use super::{is_slip_of_file, may_be_meant, nearest};
+    use super::{is_slip_of_file, may_be_meant, nearest, nearest_object};
+
+    #[test]
+    fn a_canary_is_only_meant_where_nothing_else_is() {
+        assert_eq!(nearest_object("web", ["web-canary", "shop-web"].into_iter()), Some("shop-web"));
+        assert_eq!(nearest_object("web", ["web-canary"].into_iter()), Some("web-canary"));
+    }
 
     #[test]
     fn names_that_only_begin_alike_are_of_other_objects() {

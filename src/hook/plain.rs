@@ -74,7 +74,7 @@ pub(super) fn mistake(command: &[&str]) -> Option<Ineffective> {
             continue;
         }
         let joined = matches!(basename(program), "sleep" | "nginx" | "kill" | "pkill")
-            && !command.get(index - 1).is_some_and(|before| is_own_language(before, word))
+            && !command.get(index - 1).is_some_and(|before| is_own_language(command, before, word))
             && (["&&", ";", "|", "`"].iter().any(|operator| word.contains(operator)) || substitutes(word));
         // A script that reads no arguments runs as it would, but for where its output goes.
         let is_lost = word.contains('>') && is_shell_script(program);
@@ -87,9 +87,14 @@ pub(super) fn mistake(command: &[&str]) -> Option<Ineffective> {
 }
 
 /// Whether a word has signs of a shell that the program reads itself: `nginx -g "daemon off;"`, `pkill -f "worker|beat"`.
-fn is_own_language(before: &str, word: &str) -> bool {
-    before == "-g" && word.ends_with(';')
-        || ["-f", "pkill"].contains(&before) && word.contains('|') && !word.contains([' ', ';', '&'])
+fn is_own_language(command: &[&str], before: &str, word: &str) -> bool {
+    match command.first().map(|program| basename(program)) {
+        Some("nginx") => before == "-g" && word.ends_with(';'),
+        Some("pkill") => {
+            word.split('|').count() > 1 && word.split('|').all(|it| !it.is_empty() && !it.contains([' ', ';', '&']))
+        }
+        _ => false,
+    }
 }
 
 /// Whether an item is all of a command that waits: `sleep 10`.
@@ -101,9 +106,7 @@ fn is_whole_sleep(item: &str) -> bool {
 /// of the script.
 pub fn join_words(command: &[&str]) -> String {
     let written = |(before, word): (&&str, &&str)| {
-        let is_own_command =
-            |it: &str| it.contains([' ', '/']) && !it.starts_with('-') && !it.contains([';', '&', '|', '>']);
-        if (is_whole_sleep(before) || is_whole_sleep(word)) && is_own_command(before) && is_own_command(word) {
+        if is_whole_sleep(before) && word.contains([' ', '/']) && !word.contains([';', '&', '|', '>']) {
             return format!("; {word}");
         }
         let is_text = *before == "echo" && word.contains(['(', '\'']) && !word.contains('$');
@@ -111,7 +114,7 @@ pub fn join_words(command: &[&str]) -> String {
             || is_one_path(word)
             || (is_text || before.starts_with('-')) && !word.contains([';', '&', '|', '>']);
         let falls_apart = if word.contains([' ', '"']) { is_value } else { word.contains("://") && word.contains('&') };
-        let falls_apart = falls_apart || is_own_language(before, word);
+        let falls_apart = falls_apart || is_own_language(command, before, word);
         match (falls_apart && !word.starts_with(['"', '\'', '-']), word.contains(['$', '\''])) {
             (false, _) => (*word).to_owned(),
             (true, false) => format!("'{word}'"),
@@ -137,8 +140,10 @@ pub fn split_words(command: &[&str]) -> Option<Vec<String>> {
     let mut words = super::describe::words(simple);
     // `["sh, -c, sleep 10"]` is a list within its quotes.
     if words.first()?.ends_with(',') {
-        let most = if is_shell(words.first()?.trim_end_matches(',')) { 3 } else { usize::MAX };
-        let parts = line.splitn(most, ',').map(str::trim).map(|it| within_quotes(it).unwrap_or(it));
+        let (call, script) =
+            line.split_once(" -c,").map_or((*line, None), |(call, script)| (call, Some(["-c", script])));
+        let parts = call.trim_end_matches(',').split(", ").chain(script.into_iter().flatten()).map(str::trim);
+        let parts = parts.map(|it| within_quotes(it).unwrap_or(it));
         return Some(parts.chain(rest.iter().copied()).map(str::to_owned).collect());
     }
     let calls_shell = is_shell(words.first()?);

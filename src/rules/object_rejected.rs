@@ -90,7 +90,7 @@ fn of_ingress(ingress: Of<'_, Object>, path: OldPath) -> Finding {
     let (why, help) = if path.has_service_name {
         (
             "a backend has `serviceName`, and no `service`",
-            "write each backend as `service: {name: …, port: {number: …}}`, and",
+            "write each backend as `service: {name: …, port: {number: …}}`, or with `name` where `servicePort` is one, and",
         )
     } else {
         ("a path has no `pathType`", "add")

@@ -1,6 +1,6 @@
 use crate::cluster::{Cluster, Unstartable};
 use crate::finding::Finding;
-use crate::hook::split_words;
+use crate::hook::{is_shell, split_words};
 use crate::model::Action;
 
 const BY_KUBELET: &str =
@@ -24,7 +24,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
                 "takes a whole command line for the name of a program".to_owned(),
                 "no shell reads this",
                 match (split_words(&[program]).is_some(), cluster.lacks_sh(container)) {
-                    (_, false) if program.contains("sh -c") => {
+                    (_, false) if program.split_once(" -c").is_some_and(|(shell, _)| is_shell(shell)) => {
                         "write the shell and `-c` as two items, and its script as one"
                     }
                     (splits, false)

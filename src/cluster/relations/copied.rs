@@ -41,7 +41,10 @@ impl Cluster<'_> {
     /// for. Not one that a proxy stands in front of, perhaps for the login.
     pub fn unrouted_eponym<'c>(&'c self, lost: &LostPort<'c>) -> Option<Of<'c, Service>> {
         let LostPort { route, service: asked, port, .. } = lost;
-        if ["auth", "gateway", "proxy"].iter().any(|word| asked.object.name().contains(word)) {
+        let mut containers = self.workloads_of_service(*asked).flat_map(|it| self.containers(it));
+        if asked.object.name().split('-').any(|word| ["auth", "gateway", "oauth", "oauth2", "proxy"].contains(&word))
+            || containers.any(|it| it.words().flatten().any(|word| word.starts_with("--upstream")))
+        {
             return None;
         }
         let family = without_kind(asked.object.name()).rsplit_once('-').map(|(family, _)| family);
@@ -52,8 +55,6 @@ impl Cluster<'_> {
             PortRef::Number(number) => own.port.known() == Some(number),
             PortRef::Name(name) => own.name.known() == Some(name),
         };
-        let is_behind =
-            |other| self.callers_of(other).any(|id| self.workloads_of_service(*asked).any(|it| it.id == id));
         stems.flat_map(|stem| ["", "-service", "-svc"].map(|end| format!("{stem}{end}"))).find_map(|name| {
             self.linked(self.lookup().named(&name), service).find(|other| {
                 other.object.name() == name
@@ -61,7 +62,6 @@ impl Cluster<'_> {
                     && self.routes_of(*other).next().is_none()
                     && self.distance(other.object, asked.object) <= Distance::Near
                     && self.share_namespace(other.object, asked.object)
-                    && !is_behind(*other)
             })
         })
     }

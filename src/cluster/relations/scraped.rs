@@ -156,7 +156,7 @@ impl Cluster<'_> {
     }
 
     /// The workloads of such containers.
-    pub(super) fn callers_of<'c>(&'c self, service: Of<'c, Service>) -> impl Iterator<Item = u32> {
+    fn callers_of<'c>(&'c self, service: Of<'c, Service>) -> impl Iterator<Item = u32> {
         let behind = LazyCell::new(move || self.workloads_of_service(service).map(|it| it.id).collect::<HashSet<_>>());
         let callers = self.callers.get_or_init(|| self.find_callers()).get(service.object.name());
         callers.into_iter().flatten().copied().filter(move |id| !behind.contains(id))

@@ -28,7 +28,8 @@ impl Cluster<'_> {
             return (step, repair);
         };
         let words: Vec<&str> = words.iter().map(String::as_str).collect();
-        if meant.stops.is_some() && self.native_sidecars(container.workload).any(|it| it.index == container.index) {
+        let stops_early = meant.stops.is_some() && meant.delay.upper.is_some();
+        if stops_early && self.native_sidecars(container.workload).any(|it| it.index == container.index) {
             return (
                 "remove the hook: once it runs, it stops the sidecar before the containers that need it".to_owned(),
                 None,
