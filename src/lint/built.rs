@@ -11,6 +11,7 @@ mod installs;
 mod keys;
 mod merge;
 mod offers;
+mod plain;
 mod released;
 mod several;
 mod shared;
@@ -44,6 +45,7 @@ use crate::source::{SourceId, Span};
 use carry::Carrier;
 use evidence::Evidence;
 use fellows::Fellows;
+use plain::Plain;
 use shared::Shared;
 use variants::agreed;
 
@@ -63,6 +65,7 @@ pub(super) struct Instance {
 struct Others<'o, 'e> {
     evidence: &'o Evidence<'e>,
     fellows: Fellows<'o>,
+    plain: Plain<'o>,
     /// The files that refused kustomizations add to it.
     beside_base: &'o (dyn Fn(&World) -> BTreeSet<SourceId> + Sync),
 }
@@ -95,7 +98,13 @@ impl Project<'_> {
             let refused = world.folder.as_deref().and_then(|base| above.get(base)).into_iter().flatten();
             refused.flat_map(|refused| &refused.rendering.inputs - &world.rendering.inputs).collect()
         };
-        let others = Others { evidence, fellows: Fellows::new(self.worlds), beside_base: &beside_base };
+        let files: Vec<&File> = self.files().filter(|it| self.fate(it.id).is_none() && !it.is_template()).collect();
+        let others = Others {
+            evidence,
+            fellows: Fellows::new(self.worlds),
+            plain: Plain::new(&files),
+            beside_base: &beside_base,
+        };
         let judge = |alike: Vec<Vec<&World>>| {
             let judge = |alike: &Vec<&World>| {
                 let found = self.judge(alike, only, groups, reported, &others);
@@ -134,7 +143,7 @@ impl Project<'_> {
         only: Option<&BTreeSet<SourceId>>,
         groups: &[Group],
         reported: &Reported,
-        Others { evidence, fellows, beside_base }: &Others<'_, '_>,
+        Others { evidence, fellows, plain, beside_base }: &Others<'_, '_>,
     ) -> Vec<Instance> {
         // Of two environments that are alike, the one that somebody relies on decides.
         let first =
@@ -263,7 +272,8 @@ impl Project<'_> {
                     !(blames_patches && carrier.is_left_by_patch(&found)
                         || carrier.counts_placeholder(&found)
                         || self.is_answered_beside(carrier.world, &project.cluster, &found)
-                        || fellows.answer(carrier.world, &project.cluster, &found))
+                        || fellows.answer(carrier.world, &project.cluster, &found)
+                        || plain.answer(self, carrier.world, &project.cluster, &found))
                 };
                 let carried = carriers.iter().zip(&shared).filter(is_news).filter_map(|(carrier, shared)| {
                     let mut instance = carrier.carry(&found, container.clone(), &path, shared);

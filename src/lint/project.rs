@@ -282,8 +282,7 @@ impl<'f> Project<'f> {
                 // Beside a forgotten file a budget that is built has more pods than are written there.
                 let miscounts = || rule.id == BLOCKS_DRAINS && of.is_some_and(|id| self.fate(id) == Some(Fate::Built));
                 let finds_pods = || (rule.id == NO_PODS || miscounts()) && self.guards_what_is_built(&finding);
-                let file = of.and_then(|id| self.file(id));
-                let is_answered = || file.is_some_and(|it| fellows.answer_plain(it, &self.cluster, rule, &finding));
+                let is_answered = || fellows.answer_plain(self, rule, &finding);
                 (counts && reported.has(&finding, group) && !finds_pods() && !is_answered()).then_some((rule, finding))
             }));
         }

@@ -41,6 +41,43 @@ fn a_workload_of_another_kustomization_is_not_missed() {
 fn a_kustomization_with_the_same_workload_answers_nothing_in_a_plain_file() {
     let plain = WEB.replace("{name: web}", "{name: web, namespace: shop}");
     let copy = format!("{WEB}---\n{BUDGET_OF_WEB}  maxUnavailable: 1\n");
-    let files = [("apps/web/all.yaml", &*plain), ("new/web/all.yaml", &copy), ("new/web/kustomization.yaml", IN_SHOP)];
+    let recipe = format!("namePrefix: new-\n{IN_SHOP}");
+    let files = [("apps/web/all.yaml", &*plain), ("new/web/all.yaml", &copy), ("new/web/kustomization.yaml", &recipe)];
     assert_eq!(speaks("missing-pdb", &files), [true; 2]);
+}
+
+#[test]
+fn what_plain_files_have_is_not_missed_in_a_kustomization() {
+    let in_shop = |text: &str| text.replace("metadata: {name: web}", "metadata: {name: web, namespace: shop}");
+    let (scaler, pods) = (in_shop(SCALER), in_shop(WEB));
+    let one = format!("{}---\n{BUDGET_OF_WEB}  minAvailable: 1\n", WEB.replace("replicas: 3", "replicas: 1"));
+    let other = format!("{SCALER}---\n{}", WEB.replace("web", "web-admin"));
+    let twin = format!("{scaler}---\n{pods}");
+    for (rule, built, path, plain, is_missed) in [
+        ("pdb-blocks-eviction", &one, "ops/all.yaml", &scaler, false),
+        ("pdb-blocks-eviction", &one, "ops/all.yaml", &scaler.replace("shop", "till"), true),
+        ("pdb-blocks-eviction", &one, "examples/all.yaml", &scaler, true),
+        ("pdb-blocks-eviction", &one, "apps/web/optional/all.yaml", &scaler, true),
+        ("pdb-blocks-eviction", &one, "raw/all.yaml", &twin, true),
+        ("autoscaler-target-missing", &other, "ops/all.yaml", &pods, false),
+        ("autoscaler-target-missing", &other, "raw/all.yaml", &twin, true),
+    ] {
+        let files = [("apps/web/all.yaml", &**built), ("apps/web/kustomization.yaml", IN_SHOP), (path, plain)];
+        assert_eq!(speaks(rule, &files), [is_missed; 2], "{rule} {path}");
+    }
+}
+
+#[test]
+fn a_budget_for_another_region_is_missed() {
+    let budget = format!("{BUDGET_OF_WEB}  maxUnavailable: 1\n");
+    let project = repository(
+        &[
+            ("us/all.yaml", WEB),
+            ("us/kustomization.yaml", IN_SHOP),
+            ("eu/all.yaml", &budget),
+            ("eu/kustomization.yaml", IN_SHOP),
+        ]
+        .map(|(path, text)| (path.to_owned(), text.to_owned())),
+    );
+    assert_eq!(findings(project.path(), &["--select", "missing-pdb"], false).0.len(), 1);
 }

@@ -46,10 +46,10 @@ impl Cluster<'_> {
         budget.into_iter().flat_map(|it| self.workloads_of_budget(it)).chain(shown).map(|it| it.subject())
     }
 
-    /// Whether one of these, or the workload that the finding is about, may get a name by a prefix or a suffix.
+    /// Whether one of these has a name, or the workload that the finding is about.
     pub(crate) fn is_about_one_called(&self, finding: &Finding, name: &str) -> bool {
         let all = self.workloads_concerned(finding).chain([finding.subject]);
-        all.filter_map(|it| self.workload(it.object()?)).any(|it| name.contains(it.object.name()))
+        all.filter_map(|it| self.workload(it.object()?)).any(|it| it.object.name() == name)
     }
 
     /// Whether another object of that namespace is what is absent.

@@ -1,6 +1,7 @@
 //! What an autoscaler that scales nothing was probably meant to scale.
 
 use super::near_miss::{is_slip_for, resembles};
+use super::purpose::is_region;
 use crate::cluster::{Cluster, Distance, Of, WorkloadRef};
 use crate::model::{Autoscaler, AutoscalerKind, Body, Field, Object, TargetRef, group_of, is_custom, relevant};
 
@@ -199,11 +200,7 @@ fn is_renamed(workload: &Object, name: &str, autoscaler: &Object) -> bool {
 
 /// Whether two names are those of one application in two places: `shop-us` and `shop-eu`.
 fn are_regions(one: &str, other: &str) -> bool {
-    const REGIONS: &[&str] = &[
-        "ap", "apac", "asia", "au", "br", "ca", "cn", "de", "emea", "eu", "fr", "in", "jp", "na", "nl", "sg", "uk",
-        "us",
-    ];
-    let stem = |name| str::rsplit_once(name, '-').filter(|(_, end)| REGIONS.contains(end)).map(|(stem, _)| stem);
+    let stem = |name| str::rsplit_once(name, '-').filter(|(_, end)| is_region(end)).map(|(stem, _)| stem);
     stem(one).is_some() && stem(one) == stem(other)
 }
 

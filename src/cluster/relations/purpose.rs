@@ -10,7 +10,7 @@ use files::parts;
 use names::{
     APPLICATIONS, ASIDE, COPIES, ENVIRONMENTS, FOR_USERS, GOLDEN, HOME_LABS, IN_APPLICATIONS, INVENTED, LOCAL,
     OF_COURSES, OF_LESSONS, OF_SHOWS, OF_TEACHING, OF_TEST_DATA, OF_TESTS, OF_TRIALS, OF_VARIANTS, PRODUCTS, REFUSED,
-    SHARED, TAUGHT, TESTED,
+    REGIONS, SHARED, TAUGHT, TESTED,
 };
 
 /// What a file's manifests are for.
@@ -258,7 +258,7 @@ pub(crate) fn speaks_for(theirs: &str, ours: &str) -> bool {
     }
 }
 
-/// Whether two folders are for different clusters, environments or clouds: `clusters/fra` and `clusters/iad`.
+/// Whether two folders are for different clusters, environments, clouds or regions: `clusters/fra` and `clusters/iad`.
 pub(crate) fn are_other_places(one: &str, other: &str) -> bool {
     fn place(folders: &str) -> Option<&str> {
         let is_list = |it: &str| ["clusters", "environments", "envs", "overlays", "regions"].contains(&it);
@@ -266,7 +266,15 @@ pub(crate) fn are_other_places(one: &str, other: &str) -> bool {
         let cloud = || folders.split('/').find(|it| ["aws", "azure", "gcp"].contains(it));
         listed.or_else(cloud).filter(|place| !SHARED.contains(place))
     }
+    let is_regional = |folder: &str| folder.split('-').next().is_some_and(is_region);
+    let fork = one.split('/').zip(other.split('/')).find(|(one, other)| one != other);
     place(one).zip(place(other)).is_some_and(|(one, other)| one != other)
+        || fork.is_some_and(|(one, other)| is_regional(one) && is_regional(other))
+}
+
+/// Whether a word is short for a part of the world.
+pub(super) fn is_region(word: &str) -> bool {
+    REGIONS.contains(&word)
 }
 
 /// Whether an environment is called production.

@@ -7,7 +7,7 @@ use foldhash::HashMap;
 
 use crate::cluster::{Absent, Cluster, Purpose, are_other_places};
 use crate::finding::{Finding, Subject};
-use crate::lint::File;
+use crate::lint::Project;
 use crate::lint::project::Found;
 use crate::lint::worlds::Worlds;
 use crate::lint::worlds::world::World;
@@ -15,7 +15,7 @@ use crate::model::{Body, Object};
 use crate::rule::Rule;
 
 /// What the findings of rules take for absent.
-const ASSUMED: &[(&str, Absent)] = &[
+pub(super) const ASSUMED: &[(&str, Absent)] = &[
     ("autoscaler-target-missing", Absent::Target),
     ("data-lost-with-node", Absent::Budget),
     ("missing-pdb", Absent::Budget),
@@ -30,7 +30,7 @@ const ASSUMED: &[(&str, Absent)] = &[
 ];
 
 /// With how many objects of its namespace a finding is compared.
-const MOST: usize = 1000;
+pub(super) const MOST: usize = 1000;
 
 /// Objects of one kind by their namespaces, each with its world.
 type ByNamespace<'w> = HashMap<&'w str, Vec<(&'w World, &'w Object)>>;
@@ -59,19 +59,17 @@ impl<'w> Fellows<'w> {
 
     /// Whether a kustomization has what a finding in a plain file takes for absent. One with the same workload
     /// takes the file's place.
-    pub(in crate::lint) fn answer_plain(
-        &self,
-        file: &File,
-        cluster: &Cluster<'_>,
-        rule: &Rule,
-        finding: &Finding,
-    ) -> bool {
-        let subject = finding.subject;
+    pub(in crate::lint) fn answer_plain(&self, project: &Project<'_>, rule: &Rule, finding: &Finding) -> bool {
+        let (cluster, subject) = (&project.cluster, finding.subject);
+        let Some(file) = cluster.file_of(subject).and_then(|id| project.file(id)) else { return false };
         let is_beside = |other: &World| {
+            // As they are written, too: the build may give them a prefix.
+            let written = other.rendering.inputs.iter().filter_map(|id| project.file(*id)).flat_map(|it| &it.objects);
+            let written = written.filter(|it| matches!(it.body, Body::Workload(_))).map(Object::name);
             !other.rendering.inputs.contains(&file.id)
                 && !are_other_places(file.source.within_project(), other.name_in_project())
                 && Purpose::of(&other.file.source) <= Purpose::of(&file.source)
-                && !workloads(other).any(|name| cluster.is_about_one_called(finding, name))
+                && !workloads(other).chain(written).any(|name| cluster.is_about_one_called(finding, name))
         };
         ASSUMED.iter().filter(|(id, _)| *id == rule.id).any(|(_, absent)| {
             self.in_namespace(cluster, subject, *absent)

@@ -11,7 +11,7 @@ use super::appliers::Applier;
 use super::around::{Beyond, Calls, Once, Surroundings, beyond, is_made_elsewhere, is_part_of_a_repository};
 use super::charts::Charts;
 use super::orders::has_orders;
-use super::partners::{self, Side};
+use super::partners::Side;
 use super::paths::{Paths, folder_of};
 use super::pattern::Pattern;
 use super::sets::Sets;
@@ -132,9 +132,7 @@ impl Worlds {
                 let ours = roots::parts_of_all(&self.recipes, near.iter().map(String::as_str));
                 let ours = Side::of(paths.files(asked.iter().map(String::as_str).chain(ours)));
                 let fits = |root: &String| Side::of(paths.files(roots::parts(&self.recipes, root))).fits(&ours);
-                let partners: BTreeSet<String> =
-                    far.iter().filter(|it| fits(it)).take(partners::MOST).cloned().collect();
-                let far = &far - &partners;
+                let (partners, far): (Vec<String>, Vec<String>) = far.into_iter().partition(fits);
                 roots = near.into_iter().chain(partners).collect();
                 let file = |path: &str| by_folder.get(path).map(|file| file.id).or_else(|| paths.id(path));
                 let parts = |root: &String| roots::parts(&self.recipes, root).into_iter().filter_map(file).collect();

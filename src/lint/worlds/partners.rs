@@ -6,9 +6,6 @@ use foldhash::HashSet;
 use crate::lint::File;
 use crate::model::{Body, Object};
 
-/// So many are built. More are mostly copies, each for a namespace of its own.
-pub(super) const MOST: usize = 32;
-
 /// What some files have and lack, by values alone: keys and namespaces may be added while they are built.
 pub(super) struct Side<'f> {
     /// The names of their workloads, and the values of the labels of their pods.

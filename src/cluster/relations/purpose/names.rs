@@ -281,3 +281,7 @@ pub(super) const TAUGHT: &[&str] = &[
 
 /// Companies that only exist in Microsoft's examples.
 pub(super) const INVENTED: &[&str] = &["contoso", "fabrikam", "northwind"];
+
+/// Parts of the world, and countries.
+pub(super) const REGIONS: &[&str] =
+    &["ap", "apac", "asia", "au", "br", "ca", "cn", "de", "emea", "eu", "fr", "in", "jp", "na", "nl", "sg", "uk", "us"];

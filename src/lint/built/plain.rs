@@ -1,0 +1,86 @@
+//! Files that are applied as they are written, beside kustomizations: the autoscaler or the pods that one of these lacks may
+//! be there.
+
+use std::sync::OnceLock;
+
+use foldhash::{HashMap, HashSet};
+
+use super::fellows::{ASSUMED, MOST};
+use crate::cluster::{Absent, Cluster, Purpose, are_other_places, is_kustomization, is_patch};
+use crate::lint::project::Found;
+use crate::lint::worlds::is_below;
+use crate::lint::worlds::paths::folder_of;
+use crate::lint::worlds::world::World;
+use crate::lint::{File, Project};
+use crate::model::{Body, Object};
+
+/// Those files.
+pub(super) struct Plain<'f> {
+    files: &'f [&'f File],
+    /// Made when first asked for.
+    objects: OnceLock<Objects<'f>>,
+}
+
+#[derive(Default)]
+struct Objects<'f> {
+    /// Workloads and autoscalers that write their namespace.
+    by_namespace: HashMap<&'f str, Vec<(&'f File, &'f Object)>>,
+    /// The kinds and names of all, each with the namespace that is written for it.
+    names: HashSet<(&'f str, &'f str, Option<&'f str>)>,
+}
+
+impl<'f> Plain<'f> {
+    pub(super) fn new(files: &'f [&'f File]) -> Self {
+        Self { files, objects: OnceLock::new() }
+    }
+
+    /// Whether they have what a finding in a world takes for absent. Their budgets are weighed together with its help.
+    pub(super) fn answer(
+        &self,
+        project: &Project<'_>,
+        world: &World,
+        built: &Cluster<'_>,
+        (rule, finding): &Found,
+    ) -> bool {
+        let own = finding.subject.object().and_then(|id| built.object(id)).filter(|_| !world.rendering.is_chart);
+        let Some((own, namespace)) = own.zip(own.and_then(Object::namespace)) else { return false };
+        ASSUMED.iter().filter(|(id, absent)| *id == rule.id && *absent != Absent::Budget).any(|(_, absent)| {
+            let others = self.objects().by_namespace.get(namespace).into_iter().flatten();
+            let mut others = others.filter(|(_, it)| absent.may_be(it)).take(MOST);
+            others.any(|(file, it)| built.is_supplied(finding.subject, *absent, it) && is_beside(project, file, world))
+                && !world.workloads().chain([own]).any(|it| self.repeat(project, world, it))
+        })
+    }
+
+    /// Whether they have an object of a world a second time: they then take its place.
+    fn repeat(&self, project: &Project<'_>, world: &World, built: &Object) -> bool {
+        // As it is written, too: the build may give it a prefix.
+        let written = project.object_at(world.origin(built.span)).unwrap_or(built);
+        let has = |it: &Object, namespace| self.objects().names.contains(&(&it.kind.value, it.name(), namespace));
+        [built, written].into_iter().any(|it| has(it, None) || has(it, built.namespace()))
+    }
+
+    fn objects(&self) -> &Objects<'f> {
+        self.objects.get_or_init(|| {
+            let mut found = Objects::default();
+            for file in self.files {
+                for object in file.objects.iter().filter(|it| !is_patch(it)) {
+                    found.names.insert((&object.kind.value, object.name(), object.namespace()));
+                    let may_be_absent = matches!(object.body, Body::Workload(_) | Body::Autoscaler(_));
+                    if let Some(namespace) = object.namespace().filter(|_| may_be_absent) {
+                        found.by_namespace.entry(namespace).or_default().push((file, object));
+                    }
+                }
+            }
+            found
+        })
+    }
+}
+
+/// Whether a file may be applied together with a world. One that lies among its parts, and is not named there, is left out.
+fn is_beside(project: &Project<'_>, file: &File, world: &World) -> bool {
+    let parts = world.rendering.inputs.iter().filter_map(|id| project.file(*id)).map(|it| it.source.location());
+    !parts.filter(|path| is_kustomization(path)).any(|path| is_below(file.source.location(), folder_of(path)))
+        && !are_other_places(file.source.within_project(), world.name_in_project())
+        && Purpose::of(&file.source) <= Purpose::of(&world.file.source)
+}
