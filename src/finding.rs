@@ -53,6 +53,8 @@ pub struct Finding {
     pub severity: Option<Severity>,
     /// What it is about, so that of several rules about one cause only one speaks.
     pub subject: Subject,
+    /// Another rule that is silent for its sake, and by whose name it can be kept quiet as well.
+    pub stands_for: Option<&'static str>,
 }
 
 impl Finding {
@@ -70,6 +72,7 @@ impl Finding {
             by_hand: None,
             severity: None,
             subject: Subject::Place,
+            stands_for: None,
         }
     }
 

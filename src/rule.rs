@@ -45,6 +45,11 @@ impl Rule {
         name == self.id || name == self.group.name() || name == "all"
     }
 
+    /// Whether one of some names keeps a finding of the rule quiet.
+    pub(crate) fn is_meant(&self, finding: &Finding, names: &[String]) -> bool {
+        names.iter().any(|name| self.is_called(name) || finding.stands_for == Some(name))
+    }
+
     /// The command that prints the page.
     pub fn explained_by(&self) -> String {
         format!("lameduck explain {}", self.id)

@@ -14,6 +14,7 @@ use std::sync::LazyLock;
 use memchr::memmem::Finder;
 
 use crate::config::Config;
+use crate::finding::Finding;
 use crate::model::{Body, Labels, Object, Problem, ProblemKind};
 use crate::names;
 use crate::repair::Repair;
@@ -47,26 +48,22 @@ pub struct Ignore {
 impl Ignore {
     /// Whether it keeps a finding quiet.
     pub fn silences(&self, diagnostic: &Diagnostic) -> bool {
-        let (rule, place) = (diagnostic.rule, diagnostic.finding.span);
-        let Some(built) = &diagnostic.built else { return self.silences_at(rule, place) };
+        let (rule, finding) = (diagnostic.rule, &diagnostic.finding);
+        let Some(built) = &diagnostic.built else { return self.silences_at(rule, finding, finding.span) };
         // Annotations come with the object, unless something takes them away or adds them on its way.
         if !self.is_comment {
             // The only one in braces has the place of these.
             return built.annotations.iter().any(|place| place.contains(self.place));
         }
         let covers_around = || built.around.iter().any(|around| self.covers.contains(*around));
-        self.silences_at(rule, place) || self.means(rule) && covers_around()
+        self.silences_at(rule, finding, finding.span) || rule.is_meant(finding, &self.rules) && covers_around()
     }
 
-    /// Whether it keeps a rule quiet at a place.
-    pub(crate) fn silences_at(&self, rule: &Rule, place: Span) -> bool {
+    /// Whether it keeps a finding of a rule quiet at a place.
+    pub(crate) fn silences_at(&self, rule: &Rule, finding: &Finding, place: Span) -> bool {
         self.covers.source == place.source
             && (self.covers.start..=self.covers.end).contains(&place.start)
-            && self.means(rule)
-    }
-
-    fn means(&self, rule: &Rule) -> bool {
-        self.rules.iter().any(|name| rule.is_called(name))
+            && rule.is_meant(finding, &self.rules)
     }
 
     /// What is wrong with it when it kept nothing quiet; `None` when not all of its rules ran, so that nothing is known.

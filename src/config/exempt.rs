@@ -38,7 +38,7 @@ impl Exemption {
         };
         let expired = matches!((self.expires, today), (Some(last), Some(today)) if today > last);
         !expired
-            && self.rules.iter().any(|name| diagnostic.rule.is_called(name))
+            && diagnostic.rule.is_meant(&diagnostic.finding, &self.rules)
             && self.reaches(location)
             && field(&self.kind, object.map(|object| object.kind.as_str()))
             && field(&self.namespace, object.map(|object| object.namespace.as_str()))

@@ -108,5 +108,6 @@ fn finding(cluster: &Cluster, container: ContainerRef<'_>, harm: &str) -> Findin
         .help(cluster.delay_advice_with_proxy(container))
         .about(container.subject());
     finding.timeline = cluster.timeline(container);
+    finding.stands_for = container.has_probe_for_hook().then_some("prestop-http-get-no-delay");
     finding
 }

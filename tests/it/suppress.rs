@@ -190,3 +190,25 @@ fn an_exemption_for_a_container_holds_for_its_fields() {
     assert_eq!(run(&folder, &["--select", "misspelled-field"]).0, 0);
     assert_eq!(run(&folder, &["--select", "misspelled-field", "--no-ignore"]).0, 1);
 }
+
+#[test]
+fn a_hook_that_repeats_a_probe_is_kept_quiet_by_the_name_of_either_rule() {
+    const ASKS: &str = "{httpGet: {path: /up, port: 80}}";
+    let plain = DEPLOYMENT.replace("replicas: 1", "replicas: 3");
+    let hooked = plain.replace("80}]", &format!("80}}], readinessProbe: {ASKS}, lifecycle: {{preStop: {ASKS}}}"));
+    let is_quiet = |web: &str, other: (&str, &str)| {
+        let folder = project(&[("web.yaml", web), ("svc.yaml", SERVICE), other]);
+        let (_, out, _) = run(&folder, &["--output-format", "concise"]);
+        !out.contains("missing-prestop-delay") && !out.contains("unused-ignore")
+    };
+    for other in [("other.yaml", ""), ("kustomization.yaml", "resources: [web.yaml, svc.yaml]\n")] {
+        assert!(!is_quiet(&hooked, other));
+        for rule in ["prestop-http-get-no-delay", "missing-prestop-delay"] {
+            let annotation = format!("{{name: shop, annotations: {{lameduck.dev/ignore: {rule}}}}}");
+            assert!(is_quiet(&format!("# lameduck: ignore[{rule}]\n{hooked}"), other), "{rule}");
+            assert!(is_quiet(&hooked.replacen("{name: shop}", &annotation, 1), other), "{rule}");
+        }
+    }
+    let exemption = ("lameduck.yaml", "exemptions: [{rules: [prestop-http-get-no-delay], reason: why}]\n");
+    assert!(is_quiet(&hooked, exemption) && !is_quiet(&plain, exemption));
+}

@@ -112,7 +112,7 @@ impl<'w> Carrier<'w> {
             }
             self.project.object_at(origin).map(locate::name)
         });
-        let covers = |ignore: &&Ignore| ignore.silences_at(rule, place);
+        let covers = |ignore: &&Ignore| ignore.silences_at(rule, finding, place);
         let annotations = self.world.file.ignores.iter().filter(covers).map(|ignore| self.world.origin(ignore.place));
         let built = Built {
             annotations: annotations.collect(),

@@ -55,7 +55,9 @@ pub(in crate::lint) fn silenced<'i>(
             |id: SourceId| by_source.get(&id).into_iter().flatten().filter_map(|&at| Some((at, *ignores.get(at)?)));
         let own = of(id).filter(|(_, ignore)| ignore.silences(diagnostic));
         let in_base = diagnostic.built.iter().filter_map(|built| built.patched.as_ref()).flat_map(|place| {
-            of(place.source).filter(|(_, ignore)| ignore.is_comment && ignore.silences_at(diagnostic.rule, *place))
+            of(place.source).filter(|(_, ignore)| {
+                ignore.is_comment && ignore.silences_at(diagnostic.rule, &diagnostic.finding, *place)
+            })
         });
         for (index, _) in own.chain(in_base) {
             silent = true;
