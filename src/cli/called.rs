@@ -81,6 +81,7 @@ pub(super) fn in_folder(folder: &Path) -> Vec<Call> {
     let calls = texts(folder).flat_map(|(file, text)| {
         let location = slashes(&file).into_owned();
         let beside = file.parent().unwrap_or(folder).to_owned();
+        let text = after_cd(&text).collect::<String>() + &text;
         paths(&text).into_iter().filter_map(move |(path, is_built)| {
             let is_there = [folder, &beside].iter().any(|top| top.join(&path).exists());
             let is_plain = is_built && is_built_plainly(&text, &path, !is_document(&file));
@@ -88,6 +89,28 @@ pub(super) fn in_folder(folder: &Path) -> Vec<Call> {
         })
     });
     calls.collect()
+}
+
+/// A line for each `kubectl apply -k .` that names the folder which a `cd` has gone to before, in the same paragraph or step.
+fn after_cd(text: &str) -> impl Iterator<Item = String> {
+    const APPLIES: &str = "kubectl apply -k .";
+    let lines = text.contains(APPLIES).then(|| text.lines()).into_iter().flatten();
+    let mut folder = None;
+    let commands = lines
+        .filter(|line| !line.trim_start().starts_with('#'))
+        .flat_map(|line| line.split([';', '|']).flat_map(|it| it.split("&&")));
+    commands.filter_map(move |command| {
+        let command = command.trim();
+        if command.is_empty() || command.starts_with("```") || command.starts_with("- ") && command.contains(':') {
+            folder = None;
+        }
+        if let Some(path) = command.trim_start_matches("- ").trim_start_matches("run: ").strip_prefix("cd ") {
+            folder = Some(path.trim_matches(['"', '\'']))
+                .filter(|path| !path.contains(['$', ' ']) && !path.starts_with(['-', '/']) && !path.contains(".."));
+        }
+        let is_here = command.split_once(APPLIES).is_some_and(|(_, rest)| rest.is_empty() || rest.starts_with(' '));
+        folder.filter(|_| is_here).map(|folder| format!("kubectl apply -k {folder}\n"))
+    })
 }
 
 /// Whether a text gives a path, and no longer one, to `kubectl apply -k`; or a script to Kustomize without the option for
@@ -370,6 +393,20 @@ mod tests {
             "PLACE ?= k8s/prod\nup:\n\tkustomize build $(PLACE)\n",
         ] {
             assert_eq!(paths(text).pop(), Some(("k8s/prod".to_owned(), true)), "{text}");
+        }
+    }
+
+    #[test]
+    fn a_dot_is_the_folder_that_the_same_step_has_gone_to() {
+        for (text, is_named) in [
+            ("- run: |\n    cd k8s/prod\n    kustomize edit set image a=b\n    kubectl apply -k .\n", true),
+            ("\tcd k8s/prod && kubectl apply -k . --wait\n", true),
+            ("- run: cd k8s/prod\n- run: kubectl apply -k .\n", false),
+            ("cd k8s/prod\ncd ..\nkubectl apply -k .\n", false),
+            ("cd k8s/prod\nkubectl apply -k ../dev\n", false),
+        ] {
+            let named = if is_named { "kubectl apply -k k8s/prod\n" } else { "" };
+            assert_eq!(after_cd(text).collect::<String>(), named, "{text}");
         }
     }
 

@@ -45,6 +45,9 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         .about(container.subject());
         finding = match cluster.spot_advice(workload, enough).filter(|_| !delay.is_zero()) {
             Some(shorter) => finding.help(shorter),
+            None if delay.is_zero() && cluster.keeps_clients_waiting(workload) => finding.help(format!(
+                "if it stops on SIGTERM, set `terminationGracePeriodSeconds: {enough}`; else the gap of each update lasts that long, as the next pod waits for this one"
+            )),
             None => finding
                 .help(format!("set `terminationGracePeriodSeconds: {enough}`"))
                 .repair(cluster.raise_grace(workload, enough)),

@@ -74,7 +74,7 @@ pub(super) fn bad_tag(span: Span, message: String) -> SyntaxError {
 
 pub(super) fn key_is_collection(span: Span, is_mapping: bool) -> SyntaxError {
     let what = if is_mapping { "mapping" } else { "list" };
-    let braces = if is_mapping { "; in a template, join `{ {` and `} }` again" } else { "" };
+    let braces = if is_mapping { "; in a template, join `{ {`, `{ { -` and `} }` again" } else { "" };
     SyntaxError::new(span, format!("a {what} cannot be a key"))
         .help(&format!("quote the text if it is not meant as YAML{braces}"))
 }

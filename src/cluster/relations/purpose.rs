@@ -418,6 +418,23 @@ mod tests {
     }
 
     #[test]
+    fn the_last_values_that_name_an_environment_decide() {
+        for (title, purpose) in [
+            ("charts/shop with common.yaml and values-dev.yaml", Purpose::Trial),
+            ("shop with values/base.yaml and values/aws-dev.yaml and values/big.yaml", Purpose::Trial),
+            ("shop with values-dev.yaml and values-prod.yaml", Purpose::Use),
+            ("shop with values-prod.yaml and values-staging.yaml", Purpose::Trial),
+            ("shop with values-dev.yaml and clusters/prod/shop.yaml (shop)", Purpose::Use),
+            ("examples/shop with common.yaml and big.yaml", Purpose::Trial),
+            ("shop with common.yaml and big.yaml", Purpose::Use),
+        ] {
+            let mut source = Source::new(title, Vec::new(), Role::Focus);
+            source.is_built = true;
+            assert_eq!(Purpose::of(&source), purpose, "{title}");
+        }
+    }
+
+    #[test]
     fn production_speaks_for_what_it_shares() {
         for (theirs, ours, speaks) in [
             ("overlays/prod", "base", true),

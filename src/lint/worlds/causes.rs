@@ -70,15 +70,22 @@ fn sum_up_missing(problems: &mut Vec<Problem>) {
 
 /// The same for the patches and generators of one file that all miss their objects for want of one namespace.
 fn sum_up_namespaces(problems: &mut Vec<Problem>) {
+    const IN_ITEM: &str = " in this item";
     let kind = |problem: &Problem| {
         let (namespace, rest) = problem.help.as_deref()?.strip_prefix("write `namespace: ")?.split_once('`')?;
-        let is_added =
-            [" under `metadata`", " in this item"].iter().any(|it| rest.starts_with(it)) && problem.repair.is_none();
+        let is_added = [" under `metadata`", IN_ITEM].iter().any(|it| rest.starts_with(it)) && problem.repair.is_none();
         is_added.then(|| (problem.span.source, problem.kind, namespace.to_owned()))
     };
     sum_up(problems, kind, |problem, others| {
         problem.message.push_str(&format!("; {others} other patches or generators here miss theirs alike"));
-        problem.help.iter_mut().for_each(|help| help.push_str(", and in the others, too"));
+        if let Some(help) = &mut problem.help {
+            let other = if help.contains(IN_ITEM) {
+                "a patch has it under `metadata`"
+            } else {
+                "a generator has it in its item"
+            };
+            help.push_str(&format!(", and in the others, too; {other}"));
+        }
     });
 }
 

@@ -182,11 +182,29 @@ impl Purposes {
 /// The folders that a file is in, and its name. What was built has the name of a folder.
 pub(super) fn parts(source: &Source) -> (&str, &str) {
     let path = source.within_project();
+    if let Some(parts) = source.is_built.then(|| by_deciding_values(path)).flatten() {
+        return parts;
+    }
     match path.rsplit_once('/') {
         Some((folders, file)) if file.contains('.') => (folders, file),
         None if path.contains('.') => ("", path),
         _ => (path, ""),
     }
+}
+
+/// The same for `shop with common.yaml and dev.yaml and secrets.yaml`, by the last of several files of values that says
+/// what it is for.
+fn by_deciding_values(title: &str) -> Option<(&str, &str)> {
+    let (_, values) = title.split_once(" with ").filter(|(_, values)| values.contains(" and "))?;
+    let mut end = title.len();
+    values.rsplit(" and ").find_map(|given| {
+        let up_to_it = title.get(..end)?;
+        end = end.saturating_sub(given.len() + " and ".len());
+        let (folders, file) = given.rsplit_once('/').unwrap_or(("", given));
+        let purpose = telling(folders).map(Purpose::of_folder).fold(Purpose::of_name(file), Purpose::max);
+        let decides = is_for_users(given) || purpose != Purpose::Use;
+        decides.then(|| (up_to_it.rsplit_once('/').map_or("", |(folders, _)| folders), file))
+    })
 }
 
 /// Whether a file is called production. One that begins with `live-` is called after its application: `live-chat.yaml`.
