@@ -45,6 +45,7 @@
 - {image: "otel/opentelemetry-collector*", source: "https://github.com/open-telemetry/opentelemetry-collector-releases/blob/main/distributions/otelcol/Dockerfile"}
 - {image: "ghcr.io/open-telemetry/opentelemetry-collector-releases/*", source: "https://github.com/open-telemetry/opentelemetry-collector-releases/blob/main/distributions/otelcol/Dockerfile"}
 - {image: "hashicorp/http-echo", source: "https://github.com/hashicorp/http-echo/blob/main/Dockerfile"}
+- {image: "hibiken/asynqmon", source: "https://github.com/hibiken/asynqmon/blob/master/Dockerfile"}
 - {image: "traefik/whoami", source: "https://github.com/traefik/whoami/blob/master/Dockerfile"}
 - {image: "containous/whoami", source: "https://github.com/traefik/whoami/blob/master/Dockerfile"}
 - {image: "*/amazon-eks-pod-identity-webhook", source: "https://github.com/aws/amazon-eks-pod-identity-webhook/blob/master/Dockerfile"}

@@ -35,11 +35,13 @@ pub(super) fn settle(cluster: &Cluster, findings: &mut [Found]) {
             finding.repair = None;
             finding.help.iter_mut().for_each(|help| help.push_str(NEEDS_NEW_CLUSTER));
         }
-        if rule.id == "kind-not-served" && gone.get(&finding.span).is_some_and(|since| *since >= RECENT) {
-            finding
-                .help
-                .iter_mut()
-                .for_each(|help| help.push_str("; or name an older cluster by `--kubernetes-version`"));
+        if rule.id == "kind-not-served"
+            && let Some(since) = gone.get(&finding.span).filter(|since| **since >= RECENT)
+            && let Some(help) = &mut finding.help
+        {
+            help.push_str(&format!(
+                "; but if its cluster is older than {since}, name that by `--kubernetes-version`, or in a `lameduck.yaml` of its folder"
+            ));
         }
     }
 }
