@@ -149,6 +149,15 @@ impl Cluster<'_> {
         })
     }
 
+    /// Whether a repair starts an update whose new pod may wait for a volume, and whose old pod for the new one.
+    pub(crate) fn starts_waiting_update(&self, repair: &Repair) -> bool {
+        repair.changes.iter().filter_map(|change| self.updated_by(change)).any(|it| {
+            let may_be_elsewhere = |held| !self.is_kept_on_one_node(it) && self.doubt_about(it, held).is_none();
+            self.held_claims(it).any(|held| held.by_pod || may_be_elsewhere(held))
+                && self.rollouts_of(it).any(|numbers| numbers.surge > 0 && numbers.unavailable == 0)
+        })
+    }
+
     /// The workload whose pods a change replaces.
     pub(super) fn updated_by(&self, change: &Change) -> Option<WorkloadRef<'_>> {
         let place = if let Change::Move { to, .. } = change { to.base } else { change.base() };

@@ -52,6 +52,9 @@ fn withhold_repair(cluster: &Cluster, config: &Config, rule: &Rule, finding: &mu
     } else if starts_pods(rule) && cluster.would_take_traffic(finding.span) {
         finding.repair = None;
         finding.by_hand = Some("once its pods run, a Service sends them requests that are meant for others");
+    } else if !reveals(rule) && cluster.starts_waiting_update(repair) {
+        finding.repair = None;
+        finding.by_hand = Some("it starts an update, which may wait for the volume of the old pod");
     }
 }
 
