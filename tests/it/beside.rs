@@ -855,7 +855,8 @@ fn a_cluster_may_be_as_old_as_its_manifests() {
     for (file, applicability) in [("k8s/scaler.yaml", None), ("other/scaler.yaml", Some("safe"))] {
         let files = [("k8s/web.yaml", web.as_str()), ("k8s/service.yaml", SERVICE), (file, scaler)];
         assert_eq!(first_finding("missing-prestop-delay", &files)["fix"]["applicability"].as_str(), applicability);
-        assert!(first_finding("kind-not-served", &files)["help"].as_str().unwrap().contains("is older than"));
+        let way = "older than 1.26, name that by `--kubernetes-version`, or in a `lameduck.yaml` of its folder";
+        assert!(first_finding("kind-not-served", &files)["help"].as_str().unwrap().ends_with(way));
     }
 }
 

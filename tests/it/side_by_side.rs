@@ -41,9 +41,11 @@ fn a_workload_of_another_kustomization_is_not_missed() {
 fn a_kustomization_with_the_same_workload_answers_nothing_in_a_plain_file() {
     let plain = WEB.replace("{name: web}", "{name: web, namespace: shop}");
     let copy = format!("{WEB}---\n{BUDGET_OF_WEB}  maxUnavailable: 1\n");
-    let recipe = format!("namePrefix: new-\n{IN_SHOP}");
-    let files = [("apps/web/all.yaml", &*plain), ("new/web/all.yaml", &copy), ("new/web/kustomization.yaml", &recipe)];
-    assert_eq!(speaks("missing-pdb", &files), [true; 2]);
+    for recipe in [IN_SHOP, &format!("namePrefix: new-\n{IN_SHOP}")] {
+        let files =
+            [("apps/web/all.yaml", &*plain), ("new/web/all.yaml", &copy), ("new/web/kustomization.yaml", recipe)];
+        assert_eq!(speaks("missing-pdb", &files), [true; 2], "{recipe}");
+    }
 }
 
 #[test]
