@@ -78,10 +78,10 @@ const OF_VALUES: &[&str] = &["-n", "--namespace", "--context", "--kubeconfig", "
 
 /// What such files in a folder, and in those beside it that are made for them, say to build.
 pub(super) fn in_folder(folder: &Path) -> Vec<Call> {
-    let calls = texts(folder).flat_map(|(file, text)| {
+    let calls = texts(folder).flat_map(|(file, mut text)| {
         let location = slashes(&file).into_owned();
         let beside = file.parent().unwrap_or(folder).to_owned();
-        let text = after_cd(&text).collect::<String>() + &text;
+        text.insert_str(0, &after_cd(&text).collect::<String>());
         paths(&text).into_iter().filter_map(move |(path, is_built)| {
             let is_there = [folder, &beside].iter().any(|top| top.join(&path).exists());
             let is_plain = is_built && is_built_plainly(&text, &path, !is_document(&file));

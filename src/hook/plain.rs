@@ -91,7 +91,7 @@ fn is_own_language(command: &[&str], before: &str, word: &str) -> bool {
     match command.first().map(|program| basename(program)) {
         Some("nginx") => before == "-g" && word.ends_with(';'),
         Some("pkill") => {
-            word.split('|').count() > 1 && word.split('|').all(|it| !it.is_empty() && !it.contains([' ', ';', '&']))
+            word.contains('|') && word.split('|').all(|it| !it.is_empty() && !it.contains([' ', ';', '&']))
         }
         _ => false,
     }

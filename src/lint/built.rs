@@ -98,13 +98,8 @@ impl Project<'_> {
             let refused = world.folder.as_deref().and_then(|base| above.get(base)).into_iter().flatten();
             refused.flat_map(|refused| &refused.rendering.inputs - &world.rendering.inputs).collect()
         };
-        let files: Vec<&File> = self.files().filter(|it| self.fate(it.id).is_none() && !it.is_template()).collect();
-        let others = Others {
-            evidence,
-            fellows: Fellows::new(self.worlds),
-            plain: Plain::new(&files),
-            beside_base: &beside_base,
-        };
+        let others =
+            Others { evidence, fellows: Fellows::new(self.worlds), plain: Plain::new(self), beside_base: &beside_base };
         let judge = |alike: Vec<Vec<&World>>| {
             let judge = |alike: &Vec<&World>| {
                 let found = self.judge(alike, only, groups, reported, &others);
@@ -273,7 +268,7 @@ impl Project<'_> {
                         || carrier.counts_placeholder(&found)
                         || self.is_answered_beside(carrier.world, &project.cluster, &found)
                         || fellows.answer(carrier.world, &project.cluster, &found)
-                        || plain.answer(self, carrier.world, &project.cluster, &found))
+                        || plain.answer(carrier.world, &project.cluster, &found))
                 };
                 let carried = carriers.iter().zip(&shared).filter(is_news).filter_map(|(carrier, shared)| {
                     let mut instance = carrier.carry(&found, container.clone(), &path, shared);

@@ -24,9 +24,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
             continue;
         }
         let least = named.unwrap_or(least).min(least);
-        let waits = cluster
-            .rollouts_of(workload)
-            .find(|numbers| numbers.surge > 0 && numbers.unavailable == 0 && numbers.replicas >= least);
+        let waits = cluster.rollouts_of(workload).find(|numbers| numbers.has_to_surge() && numbers.replicas >= least);
         let Some(numbers) = waits else { continue };
         if cluster.names_spare_place(workload, term, numbers.replicas + numbers.surge - 1) {
             continue;
@@ -71,7 +69,7 @@ fn too_many(
     (places, place): (i64, &str),
 ) -> Finding {
     let (title, listed) = (workload.title(), count(places, place));
-    let has_to_surge = cluster.rollouts_of(workload).any(|numbers| numbers.surge > 0 && numbers.unavailable == 0);
+    let has_to_surge = cluster.rollouts_of(workload).any(|numbers| numbers.has_to_surge());
     let why = format!("no two share a {place}, and they may only run in {listed}");
     Finding::at(term.place.place(), format!("{title} never has its {pods} pods, so that no update ends: {why}"))
         .label(format!("one pod for each {place}"))

@@ -1,12 +1,10 @@
-use crate::cluster::{Cluster, Need};
+use crate::cluster::{Cluster, Need, RolloutNumbers};
 use crate::finding::{Finding, Severity};
 
 pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
     for workload in cluster.workloads() {
-        let waits = |surge: i64, unavailable: i64| surge > 0 && unavailable == 0;
         let on_node = cluster.rollout_at(workload, 1).filter(|_| workload.is_per_node());
-        let numbers =
-            cluster.rollouts_of(workload).chain(on_node).find(|numbers| waits(numbers.surge, numbers.unavailable));
+        let numbers = cluster.rollouts_of(workload).chain(on_node).find(RolloutNumbers::has_to_surge);
         let Some(numbers) = numbers.filter(|_| !cluster.strategy_of(workload).keeps_old_pods()) else { continue };
         for obstacle in cluster.obstacles(workload) {
             let Need::Device(device) = obstacle.need else { continue };

@@ -8,8 +8,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         let number = port.value;
         let stuck = cluster.surges_on_nodes(workload);
         let nodes = cluster.nodes_with_port_for(workload).filter(|_| !cluster.has_to_share_a_node(workload));
-        let has_to_wait =
-            |it: &RolloutNumbers| it.surge > 0 && it.unavailable == 0 && nodes < Some(it.replicas + it.surge);
+        let has_to_wait = |it: &RolloutNumbers| it.has_to_surge() && nodes < Some(it.replicas + it.surge);
         let mut waiting = cluster.rollouts_of(workload).filter(has_to_wait);
         let fewest = waiting.next().map(|numbers| numbers.replicas);
         let waits = fewest.is_some();

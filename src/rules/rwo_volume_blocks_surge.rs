@@ -5,7 +5,7 @@ use crate::words::count;
 pub(super) fn check<'c>(cluster: &'c Cluster, out: &mut Vec<Finding>) {
     for workload in cluster.workloads() {
         // A pod that may go first gives its volume to the new one.
-        let blocked = |numbers: &RolloutNumbers| numbers.replicas > 1 || numbers.surge > 0 && numbers.unavailable == 0;
+        let blocked = |numbers: &RolloutNumbers| numbers.replicas > 1 || numbers.has_to_surge();
         let rolling = cluster.rollouts_of(workload).find(blocked).map(|numbers| numbers.replicas);
         // Several pods need it at once, however they are updated.
         let several = || {

@@ -56,6 +56,11 @@ impl RolloutNumbers {
     pub fn available(&self) -> i64 {
         (self.replicas - self.unavailable).max(0)
     }
+
+    /// Whether no old pod goes before a new one is ready beside it.
+    pub fn has_to_surge(&self) -> bool {
+        self.surge > 0 && self.unavailable == 0
+    }
 }
 
 impl Cluster<'_> {

@@ -154,7 +154,7 @@ impl Cluster<'_> {
         repair.changes.iter().filter_map(|change| self.updated_by(change)).any(|it| {
             let may_be_elsewhere = |held| !self.is_kept_on_one_node(it) && self.doubt_about(it, held).is_none();
             self.held_claims(it).any(|held| held.by_pod || may_be_elsewhere(held))
-                && self.rollouts_of(it).any(|numbers| numbers.surge > 0 && numbers.unavailable == 0)
+                && self.rollouts_of(it).any(|numbers| numbers.has_to_surge())
         })
     }
 

@@ -15,7 +15,7 @@ use crate::model::{Body, Object};
 use crate::rule::Rule;
 
 /// What the findings of rules take for absent.
-pub(super) const ASSUMED: &[(&str, Absent)] = &[
+const ASSUMED: &[(&str, Absent)] = &[
     ("autoscaler-target-missing", Absent::Target),
     ("data-lost-with-node", Absent::Budget),
     ("missing-pdb", Absent::Budget),
@@ -28,6 +28,11 @@ pub(super) const ASSUMED: &[(&str, Absent)] = &[
     ("service-selects-version", Absent::Version),
     ("single-replica", Absent::Autoscaler),
 ];
+
+/// Those of one rule.
+pub(super) fn assumed_by(rule: &Rule) -> impl Iterator<Item = Absent> {
+    ASSUMED.iter().filter(|(id, _)| *id == rule.id).map(|(_, absent)| *absent)
+}
 
 /// With how many objects of its namespace a finding is compared.
 pub(super) const MOST: usize = 1000;
@@ -52,8 +57,8 @@ impl<'w> Fellows<'w> {
         if rule.id == "object-rejected" {
             return self.worlds.is_some_and(|worlds| worlds.is_completed_elsewhere(world, finding.span));
         }
-        ASSUMED.iter().filter(|(id, _)| *id == rule.id).any(|(_, absent)| {
-            self.have(world, cluster, finding.subject, *absent, |it| cluster.is_supplied(finding.subject, *absent, it))
+        assumed_by(rule).any(|absent| {
+            self.have(world, cluster, finding.subject, absent, |it| cluster.is_supplied(finding.subject, absent, it))
         })
     }
 
@@ -71,9 +76,9 @@ impl<'w> Fellows<'w> {
                 && Purpose::of(&other.file.source) <= Purpose::of(&file.source)
                 && !workloads(other).chain(written).any(|name| cluster.is_about_one_called(finding, name))
         };
-        ASSUMED.iter().filter(|(id, _)| *id == rule.id).any(|(_, absent)| {
-            self.in_namespace(cluster, subject, *absent)
-                .any(|(other, object)| cluster.is_supplied(subject, *absent, object) && is_beside(other))
+        assumed_by(rule).any(|absent| {
+            self.in_namespace(cluster, subject, absent)
+                .any(|(other, object)| cluster.is_supplied(subject, absent, object) && is_beside(other))
         })
     }
 

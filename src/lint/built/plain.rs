@@ -5,7 +5,7 @@ use std::sync::OnceLock;
 
 use foldhash::{HashMap, HashSet};
 
-use super::fellows::{ASSUMED, MOST};
+use super::fellows::{MOST, assumed_by};
 use crate::cluster::{Absent, Cluster, Purpose, are_other_places, is_kustomization, is_patch};
 use crate::lint::project::Found;
 use crate::lint::worlds::is_below;
@@ -16,7 +16,7 @@ use crate::model::{Body, Object};
 
 /// Those files.
 pub(super) struct Plain<'f> {
-    files: &'f [&'f File],
+    project: &'f Project<'f>,
     /// Made when first asked for.
     objects: OnceLock<Objects<'f>>,
 }
@@ -30,32 +30,27 @@ struct Objects<'f> {
 }
 
 impl<'f> Plain<'f> {
-    pub(super) fn new(files: &'f [&'f File]) -> Self {
-        Self { files, objects: OnceLock::new() }
+    pub(super) fn new(project: &'f Project<'f>) -> Self {
+        Self { project, objects: OnceLock::new() }
     }
 
     /// Whether they have what a finding in a world takes for absent. Their budgets are weighed together with its help.
-    pub(super) fn answer(
-        &self,
-        project: &Project<'_>,
-        world: &World,
-        built: &Cluster<'_>,
-        (rule, finding): &Found,
-    ) -> bool {
+    pub(super) fn answer(&self, world: &World, built: &Cluster<'_>, (rule, finding): &Found) -> bool {
         let own = finding.subject.object().and_then(|id| built.object(id)).filter(|_| !world.rendering.is_chart);
         let Some((own, namespace)) = own.zip(own.and_then(Object::namespace)) else { return false };
-        ASSUMED.iter().filter(|(id, absent)| *id == rule.id && *absent != Absent::Budget).any(|(_, absent)| {
+        assumed_by(rule).filter(|absent| *absent != Absent::Budget).any(|absent| {
             let others = self.objects().by_namespace.get(namespace).into_iter().flatten();
             let mut others = others.filter(|(_, it)| absent.may_be(it)).take(MOST);
-            others.any(|(file, it)| built.is_supplied(finding.subject, *absent, it) && is_beside(project, file, world))
-                && !world.workloads().chain([own]).any(|it| self.repeat(project, world, it))
+            others.any(|(file, it)| {
+                built.is_supplied(finding.subject, absent, it) && is_beside(self.project, file, world)
+            }) && !world.workloads().chain([own]).any(|it| self.repeat(world, it))
         })
     }
 
     /// Whether they have an object of a world a second time: they then take its place.
-    fn repeat(&self, project: &Project<'_>, world: &World, built: &Object) -> bool {
+    fn repeat(&self, world: &World, built: &Object) -> bool {
         // As it is written, too: the build may give it a prefix.
-        let written = project.object_at(world.origin(built.span)).unwrap_or(built);
+        let written = self.project.object_at(world.origin(built.span)).unwrap_or(built);
         let has = |it: &Object, namespace| self.objects().names.contains(&(&it.kind.value, it.name(), namespace));
         [built, written].into_iter().any(|it| has(it, None) || has(it, built.namespace()))
     }
@@ -63,7 +58,7 @@ impl<'f> Plain<'f> {
     fn objects(&self) -> &Objects<'f> {
         self.objects.get_or_init(|| {
             let mut found = Objects::default();
-            for file in self.files {
+            for file in self.project.files().filter(|it| self.project.fate(it.id).is_none() && !it.is_template()) {
                 for object in file.objects.iter().filter(|it| !is_patch(it)) {
                     found.names.insert((&object.kind.value, object.name(), object.namespace()));
                     let may_be_absent = matches!(object.body, Body::Workload(_) | Body::Autoscaler(_));
