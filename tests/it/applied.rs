@@ -153,6 +153,38 @@ fn what_argo_cd_changes_on_the_way_counts() {
 }
 
 #[test]
+fn labels_of_argo_cd_go_as_far_as_it_says() {
+    let web = guarded(2, "1").replacen("  selector: {matchLabels: {app: web}}\n", "", 1);
+    for (more, is_refused) in [("", false), (", labelWithoutSelector: true, labelIncludeTemplates: true", true)] {
+        let kustomize = format!("{{commonLabels: {{instance: $ARGOCD_APP_NAME}}{more}}}");
+        let order = format!("{}    kustomize: {kustomize}\n", application("web", "web"));
+        let recipe = "resources: [web.yaml]\n";
+        let files = [("argocd/web.yaml", &*order), ("web/kustomization.yaml", recipe), ("web/web.yaml", &web)];
+        let (_, report, _) = run(&project(&files), &["--output-format=concise"]);
+        assert_eq!(report.contains("error[object-rejected]"), is_refused, "{report}");
+    }
+}
+
+#[test]
+fn an_image_of_an_order_takes_the_place_of_the_kustomizations() {
+    let hook = "image: web, lifecycle: {preStop: {exec: {command: [sleep, '10']}}}";
+    let web = guarded(2, "1").replace("image: registry.shop.net/web:1", hook);
+    let recipe = "resources: [web.yaml]\nimages: [{name: web, newName: gcr.io/distroless/static}]\n";
+    let by_argo = |image: &str| format!("{}    kustomize: {{images: ['{image}']}}\n", application("web", "web"));
+    for (order, lacks_sleep) in [
+        (by_argo("web=registry.shop.net:5000/web:2"), false),
+        (by_argo("web=*:nonroot"), true),
+        (by_argo("web=*:debug"), false),
+        (by_argo("db:17"), true),
+        (flux("./web", "images: [{name: web, newName: registry.shop.net/web}]"), false),
+    ] {
+        let files = [("orders/web.yaml", &*order), ("web/kustomization.yaml", recipe), ("web/web.yaml", &web)];
+        let (_, report, _) = run(&project(&files), &["--output-format=concise"]);
+        assert_eq!(report.contains("[prestop-needs-shell-in-image]"), lacks_sleep, "{order}{report}");
+    }
+}
+
+#[test]
 fn a_missing_file_may_be_in_another_folder() {
     let files = [("shop/kustomization.yaml", "resources:\n  - front/web.yaml\n"), ("shop/back/web.yaml", SERVICE)];
     assert_eq!(first_finding("kustomization-refused", &files)["help"], "write `back/web.yaml`, if that is meant");

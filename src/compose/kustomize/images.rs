@@ -167,7 +167,7 @@ fn is_behind_name(rest: &str) -> bool {
 }
 
 /// Name, tag and digest. A colon before the first `/` belongs to the port of a registry.
-fn split(image: &str) -> (&str, String, &str) {
+pub(super) fn split(image: &str) -> (&str, String, &str) {
     let from = image.find('/').unwrap_or(0);
     let (image, digest) = image.split_once('@').unwrap_or((image, ""));
     let colon = image.get(from..).and_then(|rest| rest.find(':')).map(|at| at + from);

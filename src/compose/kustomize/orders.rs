@@ -1,6 +1,9 @@
 //! What Flux and Argo CD add to the kustomization of a folder before they build it.
-//! Source: fluxcd/pkg `kustomize/kustomize_generator.go`, `WriteFile`; argo-cd `util/kustomize/kustomize.go`, `Build`.
+//! Source: fluxcd/pkg `kustomize/kustomize_generator.go`, `WriteFile`.
 
+mod argo;
+
+use self::argo::{of_application, of_set};
 use super::format::{field, items, text};
 use super::read::{self, Input, Rules};
 use crate::compose::value::{Node, Value};
@@ -18,7 +21,10 @@ const REPLACING: [(&str, &str); 3] =
     [("targetNamespace", "namespace"), ("namePrefix", "namePrefix"), ("nameSuffix", "nameSuffix")];
 
 /// Its lists that are added to those of a kustomization.
-const ADDING: [&str; 4] = ["patches", "images", "components", "replicas"];
+const ADDING: [&str; 5] = ["patches", "components", "replicas", "images", "labels"];
+
+/// Its mappings that are.
+const MERGING: [&str; 2] = ["commonLabels", "commonAnnotations"];
 
 impl<'s> Order<'s> {
     /// Those in a file.
@@ -36,9 +42,9 @@ impl<'s> Order<'s> {
         documents.iter().flat_map(specs).map(|spec| Self { input, spec }).collect()
     }
 
-    /// What it changes beyond names and images: its patches, components and numbers of replicas.
+    /// What it changes beyond names, labels and images: its patches, components and numbers of replicas.
     pub(crate) fn patches(&self) -> impl Iterator<Item = &Node<'s>> {
-        ADDING.iter().filter(|name| **name != "images").flat_map(|name| items(&self.spec, name))
+        ["patches", "components", "replicas"].into_iter().flat_map(|name| items(&self.spec, name))
     }
 
     /// Whether another one has the same.
@@ -99,9 +105,20 @@ impl<'s> Order<'s> {
                     known.iter().all(|it| it.as_str() != Some(path)) && !(may_miss && is_missing(path))
                 })
             };
-            let all: Vec<Node<'s>> = known.iter().chain(entry.value.items().iter().filter(is_new)).cloned().collect();
+            let mut all = known.to_vec();
+            for item in entry.value.items().iter().filter(is_new) {
+                if name == "images" { set_image(&mut all, item) } else { all.push(item.clone()) }
+            }
             let place = field(&root, name).map_or(entry.value.place, |field| field.place);
             root.set(key(&root, name), entry.key_place, Node { value: Value::List(all.into()), place });
+        }
+        for name in MERGING {
+            let Some(entry) = self.spec.entry(name).filter(|it| !it.value.entries().is_empty()) else { continue };
+            let mut all = field(&root, name).filter(|it| !it.is_null()).unwrap_or(&entry.value).clone();
+            for pair in entry.value.entries() {
+                all.set(pair.key.clone(), pair.key_place, pair.value.clone());
+            }
+            root.set(key(&root, name), entry.key_place, all);
         }
         root
     }
@@ -117,43 +134,20 @@ fn specs<'s>(document: &Node<'s>) -> Vec<Node<'s>> {
     }
 }
 
-/// What the template of a set says, unless a generator or `templatePatch` may say something else.
-fn of_set<'s>(document: &Node<'s>) -> Option<Vec<Node<'s>>> {
-    fn has_template(node: &Node<'_>) -> bool {
-        node.entries().iter().any(|it| &*it.key == "template" || has_template(&it.value))
-            || node.items().iter().any(has_template)
-    }
-    let spec = document.get("spec")?;
-    let is_final = spec.get("templatePatch").is_none() && !has_template(spec.get("generators")?);
-    spec.at(&["template", "spec"]).filter(|_| is_final).map(of_application)
-}
-
-fn of_application<'s>(spec: &Node<'s>) -> Vec<Node<'s>> {
-    spec.get("source").into_iter().chain(items(spec, "sources")).filter_map(of_argo).collect()
-}
-
-/// What a source of Argo CD's says below `kustomize`, as Flux would. Images are written in another way, and left out.
-fn of_argo<'s>(source: &Node<'s>) -> Option<Node<'s>> {
-    // What is pinned is made for other files than these.
-    if !matches!(text(source, "targetRevision").unwrap_or(""), "" | "HEAD" | "main" | "master") {
-        return None;
-    }
-    let (mut spec, path) = (source.get("kustomize")?.clone(), source.entry("path")?.clone());
-    spec.entries_mut()?;
-    spec.remove("images");
-    if let Some(namespace) = spec.remove("namespace") {
-        spec.set("targetNamespace".into(), namespace.key_place, namespace.value);
-    }
-    // It takes a number in quotes, too.
-    let mut counts = spec.remove("replicas");
-    for item in counts.iter_mut().filter_map(|counts| counts.value.items_mut()).flatten() {
-        let Some(count) = item.entry("count").cloned() else { continue };
-        if let Value::Text(number) = count.value.value {
-            item.set(count.key, count.key_place, Node { value: Value::Plain(number), place: count.value.place });
+/// An item of `images` takes the place of that with its name, of which it keeps what it writes as `*`.
+fn set_image<'s>(all: &mut Vec<Node<'s>>, new: &Node<'s>) {
+    let old = all.iter_mut().find(|old| text(old, "name") == text(new, "name"));
+    let mut item = new.clone();
+    for kept in new.entries().iter().filter(|entry| entry.value.as_str() == Some("*")) {
+        item.remove(&kept.key);
+        if let Some(value) = old.as_deref().and_then(|old| field(old, &kept.key)) {
+            item.set(kept.key.clone(), kept.key_place, value.clone());
         }
     }
-    [Some(path), counts].into_iter().flatten().for_each(|entry| spec.set(entry.key, entry.key_place, entry.value));
-    Some(spec)
+    match old {
+        Some(old) => *old = item,
+        None => all.push(item),
+    }
 }
 
 /// A key as a kustomization writes it: capitals make no difference there.

@@ -9,7 +9,17 @@ use crate::model::{ArgoSync, Delivery, Field, Folder, Kept};
 const CHANGING: [&str; 6] = ["targetNamespace", "patches", "images", "components", "namePrefix", "nameSuffix"];
 
 /// Those of Argo CD, below `kustomize`.
-const CHANGING_OF_ARGO: [&str; 6] = ["namespace", "patches", "replicas", "components", "namePrefix", "nameSuffix"];
+const CHANGING_OF_ARGO: &[&str] = &[
+    "namespace",
+    "patches",
+    "replicas",
+    "components",
+    "namePrefix",
+    "nameSuffix",
+    "images",
+    "commonLabels",
+    "commonAnnotations",
+];
 
 /// `spec.path` of a Flux `Kustomization`; without one, the top of the repository is applied.
 /// Source: kustomize-controller `docs/spec/v1/kustomizations.md`, "Path", "Source reference" and "Target Namespace".
