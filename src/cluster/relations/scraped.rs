@@ -1,6 +1,7 @@
 //! Which Services and ports are for those who collect metrics, and not for clients.
 
 use std::cell::LazyCell;
+use std::ops::RangeInclusive;
 
 use foldhash::{HashMap, HashSet};
 
@@ -182,8 +183,11 @@ impl Cluster<'_> {
     pub(super) fn is_scraped(&self, service: Of<'_, Service>, port: &ServicePort) -> bool {
         let name = port.name.known().map_or("", String::as_str);
         let number = |port: &ServicePort| port.port.known().copied();
-        let is_of_exporter =
-            || number(port).is_some_and(is_of_exporters) && self.is_inside(service) && !self.is_called(service);
+        let is_of_exporter = || {
+            number(port).is_some_and(|it| is_of_exporters(it) && !self.may_serve_on(service, it))
+                && self.is_inside(service)
+                && !self.is_called(service)
+        };
         let for_clients = ["http", "web", "grpc", "api", "tcp", "app"].iter().any(|word| name.starts_with(word))
             && !is_of_exporter()
             || number(port).is_some_and(|number| USUAL.contains(&number));
@@ -204,6 +208,14 @@ impl Cluster<'_> {
                     .is_some_and(|it| is_target(it) && monitor.targets.contains(it) && !self.is_called(service))
         };
         by_annotation || self.monitors_of(service).any(is_meant) || self.leads_to_insiders(service, port)
+    }
+
+    /// Whether a number of the exporters' range is the only port of a Service before no exporter: applications take these, too.
+    fn may_serve_on(&self, service: Of<'_, Service>, number: i64) -> bool {
+        let is_exporter = |it: ContainerRef<'_>| it.named_image().is_some_and(|image| image.contains("exporter"));
+        OF_EXPORTERS.contains(&number)
+            && service.ports.len() == 1
+            && !self.workloads_of_service(service).flat_map(|it| self.containers(it)).any(is_exporter)
     }
 
     /// Whether a port leads to one that the pods have for insiders, and no client is in sight: by its name, or as it is
@@ -255,8 +267,11 @@ fn is_for_metrics(service: &str) -> bool {
 
 /// Whether libraries and exporters offer metrics on a port by default.
 fn is_of_exporters(port: i64) -> bool {
-    matches!(port, 2112 | 9101..=9199 | 9404 | 9464)
+    matches!(port, 2112 | 9404 | 9464) || OF_EXPORTERS.contains(&port)
 }
+
+/// The ports that were given to the first exporters.
+const OF_EXPORTERS: RangeInclusive<i64> = 9101..=9199;
 
 /// Ports on which clients look for a server.
 const USUAL: &[i64] = &[80, 443, 3000, 5000, 8000, 8080, 8081, 8443, 9000, 9443];
