@@ -1,6 +1,6 @@
 //! What somebody wants as it is, and says so in a comment: budgets that block, pods that stop before new ones start, the
 //! number of replicas, requests for pods that are not Ready, probes without a second try, no grace period, ports that
-//! lead nowhere, and the one node that pods run on.
+//! lead nowhere, data that go with their pod, and the one node that pods run on.
 
 mod budgets;
 
@@ -29,11 +29,14 @@ pub(super) fn settle<'f>(diagnostics: &mut [Diagnostic], file: impl Fn(SourceId)
                 let says_so = |text: &str| has_any(text, CLOSED);
                 file(place.source).and_then(|file| reason_at(file, place, &says_so))
             }
+            "database-without-volume" => file(place.source).and_then(|file| {
+                reason_at(file, place, &gives_up_data).or_else(|| reason_in_heading(file, place, &gives_up_data))
+            }),
             "recreate-downtime" | "rollout-drops-all-pods" => {
                 let reason = |file| {
                     reason_at(file, place, &accepts_gap)
                         .or_else(|| reason_for(file, place, 1, NEVER_TWO))
-                        .or_else(|| reason_in_heading(file, place))
+                        .or_else(|| reason_in_heading(file, place, &explains_recreate))
                 };
                 let is_advised = |text: &str| text.contains("recommend") && text.contains("recreate");
                 let in_values = || keys.find_map(|key| reason_at(file(key.source)?, *key, &is_advised));
@@ -134,6 +137,20 @@ fn accepts_gap(text: &str) -> bool {
         "zero-downtime",
     ];
     has_any(text, &["because", "not ", "n't", "no zero", "trade"]) || !has_any(text, TEACHING) && !has_any(text, HOPING)
+}
+
+/// Whether a comment says why something has `Recreate`.
+fn explains_recreate(text: &str) -> bool {
+    const REASONS: &[&str] = &["because", "deliberate", "intentional", "on purpose", " while ", " would "];
+    text.contains("`recreate`") && has_any(text, REASONS)
+}
+
+/// Whether a comment says that data may go with their pod, and not only for the time being.
+fn gives_up_data(text: &str) -> bool {
+    const SPARE: &[&str] =
+        &["cleared on restart", "disposable", "ephemeral", "lost on restart", "throwaway", "wiped on restart"];
+    const OPEN: &[&str] = &["avoid", "for now", "n't", "never", "no longer", "not ", "production", "replace", "until"];
+    has_any(text, SPARE) && !has_any(text, OPEN)
 }
 
 /// Other rules whose fixes change what a comment often gives a reason for.
@@ -242,13 +259,11 @@ fn reason_for(file: &File, place: Span, number: i64, words: &[&str]) -> Option<S
     is_so.then(|| reason_at(file, replicas.key_span.counted_to(document.base), &says_so))?
 }
 
-/// The last line of a comment above the object of a place that says why it has `Recreate`.
-fn reason_in_heading(file: &File, place: Span) -> Option<Span> {
-    const REASONS: &[&str] = &["because", "deliberate", "intentional", "on purpose", " while ", " would "];
+/// The last line of a comment above the object of a place that gives a reason.
+fn reason_in_heading(file: &File, place: Span, says: &dyn Fn(&str) -> bool) -> Option<Span> {
     let document = Document::around(file.source(), place)?;
     let first = document.tree_at(place.counted_from(document.base))?.root().entries().next()?.key_span;
-    let says_so = |text: &str| text.contains("`recreate`") && has_any(text, REASONS);
-    reason_at(file, first.counted_to(document.base), &says_so)
+    reason_at(file, first.counted_to(document.base), says)
 }
 
 /// The last line of a comment right above or behind a field of a strategy, or above the strategy, that gives a reason for
