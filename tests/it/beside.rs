@@ -1039,6 +1039,19 @@ fn a_start_script_hands_on_the_arguments_of_the_manifest() {
 }
 
 #[test]
+fn a_program_in_bin_is_a_script_if_its_first_line_says_so() {
+    let web = deployment("          image: example/tide\n          command: [./bin/queue]");
+    for (shell, recipe, is_read) in
+        [("sh", "Dockerfile", true), ("ruby", "Dockerfile", false), ("sh", "tools/Dockerfile", false)]
+    {
+        let script = format!("#!/usr/bin/env {shell}\nbun run queue.ts\necho done\n");
+        let folder = project(&[("web.yaml", &web), (recipe, "FROM oven/bun\n"), ("bin/queue", &script)]);
+        let (_, report, _) = run(&folder, &["--select=shell-wrapper-blocks-sigterm", "--output-format=json"]);
+        assert_eq!(report.contains("in `bin/queue`, line 2"), is_read, "{report}");
+    }
+}
+
+#[test]
 fn definitions_from_the_network_bring_no_budget() {
     let web = deployment("          image: registry.tide.net/tide:1");
     for (file, is_missed) in [("crds.yaml", true), ("install.yaml", false)] {

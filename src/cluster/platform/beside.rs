@@ -5,6 +5,7 @@ use std::sync::Arc;
 use super::deaf::Interpreter;
 use super::own_image::OwnImages;
 use crate::cluster::{Cluster, ContainerRef, Image, WorkloadRef};
+use crate::hook::is_shell;
 use crate::model::{Container, Object};
 use crate::source::Source;
 
@@ -303,12 +304,19 @@ impl Cluster<'_> {
 
     /// The script of the repository that a word of a container's command means, where that is certain.
     pub(super) fn own_script(&self, container: ContainerRef<'_>, word: &str) -> Option<OwnScript> {
-        if !is_script(word) || word.contains(char::is_whitespace) || is_mounted(container.container, word) {
+        let may_be_one = is_script(word) || is_in_bin(word);
+        if !may_be_one || word.contains(char::is_whitespace) || is_mounted(container.container, word) {
             return None;
         }
         let repository = self.repository(container)?;
         let image = container.image().map(Image::parse);
         let is_foreign = image.is_some_and(|image| is_foreign(&image) && !is_called_after(&image, &repository));
+        if !is_script(word) {
+            let is_built_here = !is_foreign && repository.files.iter().any(|path| path == "Dockerfile");
+            let path = word.trim_start_matches("./").to_owned();
+            let text = is_built_here.then(|| self.read(&repository, &path))?.filter(|text| is_for_shell(text))?;
+            return Some(OwnScript { word: word.to_owned(), path, text });
+        }
         let (path, is_whole) = repository.script(word)?;
         // A path such as `./config/docker/web.sh` is hardly in two repositories. Of a script further up somebody has to
         // make a part of the image.
@@ -353,6 +361,18 @@ pub fn is_script(path: &str) -> bool {
     let name = path.rsplit('/').next().unwrap_or(path);
     let has_extension = |extension| name.strip_suffix(extension).is_some_and(|stem| !stem.is_empty());
     has_extension(".sh") || has_extension(".bash") || name.ends_with("entrypoint")
+}
+
+/// Whether a path leads from the top of a project to one of its programs, whose name does not tell the language: `bin/worker`.
+fn is_in_bin(path: &str) -> bool {
+    let (folder, name) = path.trim_start_matches("./").split_once('/').unwrap_or_default();
+    ["bin", "script", "scripts"].contains(&folder) && !name.contains(['.', '/'])
+}
+
+/// Whether the first line of a file names a shell to run it.
+fn is_for_shell(text: &str) -> bool {
+    let first = text.lines().next().and_then(|line| line.strip_prefix("#!"));
+    first.is_some_and(|line| line.split_whitespace().any(is_shell))
 }
 
 /// Whether a path is that of a recipe for an image.
