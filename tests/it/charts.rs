@@ -448,6 +448,21 @@ fn a_chart_in_another_one_counts_as_that_one_has_it() {
 }
 
 #[test]
+fn values_for_production_may_lie_beside_an_only_chart() {
+    let Some((project, write)) = begin_chart("shop/charts/web") else { return };
+    write("shop/charts/web/templates/web.yaml", &served("  replicas: 3\n  strategy: {type: {{ .Values.type }} }\n"));
+    write("shop/charts/web/values.yaml", "type: RollingUpdate\n");
+    std::fs::create_dir_all(project.path().join(".git")).unwrap();
+    write("shop/values.production.yaml", "type: Recreate\n");
+    assert_eq!(severities(&project, "recreate-downtime"), ["error"]);
+    write("shop/values.production.yaml", "type: Recreate\nshards: 3\n");
+    assert_eq!(severities(&project, "recreate-downtime"), [""; 0], "they are those of another chart");
+    write("shop/values.production.yaml", "type: Recreate\n");
+    write("shop/charts/api/Chart.yaml", "apiVersion: v2\nname: api\nversion: 1.0.0\n");
+    assert_eq!(severities(&project, "recreate-downtime"), [""; 0], "nobody knows which chart is meant");
+}
+
+#[test]
 fn values_for_production_count_by_their_name() {
     let Some((project, write)) = begin_chart("") else { return };
     write("templates/web.yaml", &served("  replicas: 3\n  strategy: {type: {{ required \"type\" .Values.type }} }\n"));

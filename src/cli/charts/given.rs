@@ -9,7 +9,7 @@ use foldhash::{HashMap, HashSet};
 use serde_json::{Map, Value as Json};
 
 use super::layout::{Layout, is_release_name};
-use super::outside::Outside;
+use super::outside::{Outside, are_values_for};
 use super::texts::Texts;
 use super::{layers, orders, registries};
 use crate::cli::exit::Failure;
@@ -232,7 +232,12 @@ fn guess_production(all: &mut Vec<Rendered>, layouts: &[Arc<Layout>], ids: &Hash
     let ordered: HashSet<PathBuf> =
         all.iter().filter(|(_, given)| given.order.is_some()).map(|(layout, _)| layout.folder.clone()).collect();
     for layout in layouts.iter().filter(|layout| layout.is_asked && !ordered.contains(&layout.folder)) {
-        let files = layers::production(&layout.environments(), || common.of(layout, texts));
+        let mut own = layout.environments();
+        if own.is_empty() {
+            let fits = |file: &PathBuf| texts.read(file).is_ok_and(|text| are_values_for(file, &text, &layout.folder));
+            own = layout.neighbours().into_iter().filter(|file| ids.contains_key(file) && fits(file)).collect();
+        }
+        let files = layers::production(&own, || common.of(layout, texts));
         let Some(files) = files.filter(|files| files.iter().all(counts)) else { continue };
         let is_told = |given: &Given| files.last().is_some_and(|it| given.files.contains(it));
         if !all.iter().any(|(other, given)| other.folder == layout.folder && is_told(given)) {

@@ -317,6 +317,17 @@ impl Layout {
         files.filter(is_one).collect()
     }
 
+    /// The files beside its folder, or beside a `charts` around that, where no other chart is there.
+    pub(super) fn neighbours(&self) -> Vec<PathBuf> {
+        let is_inside = |folder: &&Path| self.top.as_ref().is_some_and(|top| folder.starts_with(top));
+        let Some(above) = self.folder.parent().filter(is_inside) else { return Vec::new() };
+        if folders_in(above).iter().any(|it| *it != self.folder && it.join(CHART).exists()) {
+            return Vec::new();
+        }
+        let further = above.parent().filter(|_| above.ends_with("charts")).filter(is_inside);
+        [above].into_iter().chain(further).flat_map(files_in).collect()
+    }
+
     /// The file that Helm calls `web/charts/api/templates/a.yaml`.
     pub(super) fn file_of(&self, path: &str) -> Option<PathBuf> {
         let inside = path.strip_prefix(&self.chart)?.strip_prefix('/')?;
