@@ -18,7 +18,12 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         let is_asked_again = cluster.is_asked_again(container, exposure.service);
         let again = if is_asked_again { "; ingress-nginx then asks another pod" } else { "" };
         let only_drains = cluster.stops_all_to_update(container.workload);
-        let when = if only_drains { "; that matters at a drain, as an update stops all pods at once" } else { "" };
+        let has_gap = cluster.has_gap_at_fewest(container.workload);
+        let when = match (only_drains, has_gap) {
+            (true, _) => "; that matters at a drain, as an update stops all pods at once",
+            (_, true) => "; that matters once it has several pods, as an update stops the only one first",
+            _ => "",
+        };
         let harm = format!(", while {} still sends it requests{again}{when}", exposure.service.title());
         let (service, after) = match cluster.kept_address(container) {
             Some((headless, seconds)) => (headless, format!("it is headless: clients keep an address for {seconds} s")),
@@ -29,6 +34,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
             .repair(cluster.add_delay(container, cluster.due_delay(container)));
         if is_asked_again
             || only_drains
+            || has_gap
             || cluster.has_hook_maker() && !cluster.has_hook(container)
             || cluster.serves_as_member(container)
             || cluster.answers_only_api_server(container.workload)

@@ -331,6 +331,15 @@ impl Cluster<'_> {
         self.stops_first(workload).is_some() && self.replicas_of(workload).lowest.is_none_or(|pods| pods <= 1)
     }
 
+    /// Whether an autoscaler lets a workload shrink to one pod, which an update stops first.
+    pub fn has_gap_at_fewest(&self, workload: WorkloadRef<'_>) -> bool {
+        self.stops_first(workload).is_some()
+            && self.replicas_of(workload).lowest == Some(1)
+            && self.runs_several(workload)
+            && !self.asks_for_several(workload)
+            && !self.has_running_peer(workload)
+    }
+
     /// Where a strategy says that the old pod stops first.
     fn stops_first(&self, workload: WorkloadRef<'_>) -> Option<Span> {
         let strategy = &workload.body.strategy;
