@@ -114,8 +114,8 @@ fn sort(files: &[PathBuf], top_of: &dyn Fn(&Path) -> Option<PathBuf>) -> BTreeMa
         let Some(top) = top_of(file) else { continue };
         let Ok(path) = file.strip_prefix(&top) else { continue };
         let path = slashes(path).into_owned();
-        let folder = slashes(&top).into_owned();
-        all.entry(top).or_insert_with(|| Repository { folder, files: Vec::new() }).files.push(path);
+        let new = |top: &PathBuf| Repository { folder: slashes(top).into_owned(), name: title(top), files: Vec::new() };
+        all.entry(top).or_insert_with_key(new).files.push(path);
     }
     all.into_iter()
         .map(|(top, mut repository)| {
@@ -124,6 +124,16 @@ fn sort(files: &[PathBuf], top_of: &dyn Fn(&Path) -> Option<PathBuf>) -> BTreeMa
             (top, Arc::new(repository))
         })
         .collect()
+}
+
+/// What a repository is called where it was cloned from, or else its folder: pipelines call that as they like.
+fn title(top: &Path) -> String {
+    let settings = read(&top.join(".git/config")).unwrap_or_default();
+    let origin = settings.split_once("[remote \"origin\"]").and_then(|(_, rest)| rest.split("\n[").next());
+    let url = origin.and_then(|it| it.lines().find_map(|line| line.trim().strip_prefix("url = ")));
+    let url = url.filter(|url| url.contains('@') || url.contains("://") && !url.starts_with("file:"));
+    let name = url.and_then(|url| url.trim_end_matches('/').trim_end_matches(".git").rsplit(['/', ':']).next());
+    name.map_or_else(|| name_of(top), str::to_owned)
 }
 
 pub(super) fn read(file: &Path) -> Option<String> {

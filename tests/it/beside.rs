@@ -1052,6 +1052,33 @@ fn a_program_in_bin_is_a_script_if_its_first_line_says_so() {
 }
 
 #[test]
+fn a_repository_is_called_as_its_origin_whatever_its_folder() {
+    let recipe = ("Dockerfile", "FROM debian:12\nCOPY . .\nCMD bin/migrate && bin/serve; echo done\n");
+    for (url, is_own) in [
+        ("https://github.com/harbour/tide.git", true),
+        ("git@github.com:harbour/tide", true),
+        ("https://github.com/harbour/ebb", false),
+        ("/srv/mirrors/tide", false),
+    ] {
+        let settings = format!("[core]\n\tbare = false\n[remote \"origin\"]\n\turl = {url}\n");
+        let told = told(&[recipe, (".git/config", &settings)], "          image: ghcr.io/harbour/tide:1.2.0");
+        assert_eq!(is_blocked(&told), is_own, "{url}: {told:?}");
+    }
+}
+
+#[test]
+fn argo_cd_may_apply_what_no_script_applies() {
+    let scaler = "apiVersion: autoscaling/v2\nkind: HorizontalPodAutoscaler\nmetadata: {name: tide}\n\
+                  spec: {scaleTargetRef: {apiVersion: apps/v1, kind: Deployment, name: tide}, maxReplicas: 9}\n";
+    let web = deployment("          image: registry.tide.net/tide:1");
+    for (script, is_named) in [("kubectl get pods\n", true), ("kubectl apply -f .\n", false)] {
+        let files = [("web.yaml", &*web), ("scaler.yaml", scaler), ("deploy.sh", script)];
+        let help = first_finding("replicas-fight-autoscaler", &files)["help"].to_string();
+        assert_eq!(help.contains("if Argo CD applies it"), is_named, "{help}");
+    }
+}
+
+#[test]
 fn definitions_from_the_network_bring_no_budget() {
     let web = deployment("          image: registry.tide.net/tide:1");
     for (file, is_missed) in [("crds.yaml", true), ("install.yaml", false)] {

@@ -14,6 +14,8 @@ use crate::source::Source;
 pub struct Repository {
     /// Where it is, with `/` between folders.
     pub folder: String,
+    /// What it is called.
+    pub name: String,
     /// The paths of the files in it.
     pub files: Vec<String>,
 }
@@ -349,11 +351,6 @@ impl Repository {
             }
         }
     }
-
-    /// What its folder is called.
-    pub(super) fn name(&self) -> &str {
-        self.folder.rsplit('/').next().unwrap_or("")
-    }
 }
 
 /// Whether a path is that of a script which images are made with.
@@ -402,7 +399,7 @@ pub(super) fn is_private(image: &Image<'_>) -> bool {
 }
 
 pub(super) fn is_called_after(image: &Image<'_>, repository: &Repository) -> bool {
-    image.repository.contains('/') && image.name.eq_ignore_ascii_case(repository.name())
+    image.repository.contains('/') && image.name.eq_ignore_ascii_case(&repository.name)
 }
 
 #[cfg(test)]
@@ -412,7 +409,7 @@ mod tests {
     #[test]
     fn a_script_is_found_by_the_end_of_its_path() {
         let files = ["docker/web.sh", "jobs/docker/web.sh", "docker/jobs.sh", "run.sh"].map(str::to_owned).to_vec();
-        let repository = Repository { folder: "/src/shop".to_owned(), files };
+        let repository = Repository { files, ..Repository::default() };
         for (path, found) in [
             ("./docker/jobs.sh", Some(("docker/jobs.sh", true))),
             ("/app/docker/jobs.sh", Some(("docker/jobs.sh", false))),

@@ -106,7 +106,7 @@ impl Cluster<'_> {
         let program = recipe.program()?;
         let is_namesake = program == image.name
             || path.contains(image.name)
-            || image.name.contains(&self.repository(container)?.name().to_ascii_lowercase());
+            || image.name.contains(&self.repository(container)?.name.to_ascii_lowercase());
         // A release in a private registry may be a copy of what others have published.
         let is_own = is_namesake || !image.tag.is_some_and(|tag| tag.contains('.'));
         (is_own && !is_variant && !recipe.base.contains('$')).then_some((path, recipe))
@@ -250,23 +250,23 @@ fn title<'r>(path: &'r str, repository: &'r Repository) -> Option<&'r str> {
         _ => {
             let mut folders =
                 folders.rsplit('/').filter(|folder| !folder.is_empty() && !PLAIN_FOLDERS.contains(folder));
-            Some(folders.next().unwrap_or_else(|| repository.name()))
+            Some(folders.next().unwrap_or(&repository.name))
         }
     }
 }
 
 /// The part of the project that an image is called after: `backend` for `example/shop-backend` in `shop`.
 fn part_of<'i>(image: &Image<'i>, repository: &Repository) -> Option<&'i str> {
-    let project = image.name.get(..repository.name().len()).filter(|start| !start.is_empty())?;
+    let project = image.name.get(..repository.name.len()).filter(|start| !start.is_empty())?;
     let part = image.name.get(project.len()..)?.strip_prefix(['-', '_'])?;
-    (project.eq_ignore_ascii_case(repository.name()) && image.repository.contains('/')).then_some(part)
+    (project.eq_ignore_ascii_case(&repository.name) && image.repository.contains('/')).then_some(part)
 }
 
 /// Whether each word of an image's name, and of whose it is, is one of the project's name or of what it builds:
 /// `harbour/tide-api` in `harbour-tide`, which has an `api.Dockerfile`.
 fn is_called_like(image: &Image<'_>, repository: &Repository, titles: &[&str]) -> bool {
     let words = |name: &str| name.to_ascii_lowercase().split(['-', '_', '/']).map(str::to_owned).collect::<Vec<_>>();
-    let known: Vec<String> = titles.iter().copied().chain([repository.name()]).flat_map(words).collect();
+    let known: Vec<String> = titles.iter().copied().chain([repository.name.as_str()]).flat_map(words).collect();
     image.repository.contains('/') && words(image.last(2)).iter().all(|word| known.contains(word))
 }
 
@@ -315,7 +315,7 @@ mod tests {
 
     #[test]
     fn dockerfiles_are_called_after_their_endings_and_folders() {
-        let repository = Repository { folder: "/src/tide".to_owned(), files: Vec::new() };
+        let repository = Repository { name: "tide".to_owned(), ..Repository::default() };
         for (path, expected) in [
             ("Dockerfile", Some("tide")),
             ("docker/Dockerfile", Some("tide")),
@@ -332,7 +332,7 @@ mod tests {
 
     #[test]
     fn images_are_called_like_what_a_project_builds() {
-        let repository = Repository { folder: "/src/harbour-tide".to_owned(), files: Vec::new() };
+        let repository = Repository { name: "harbour-tide".to_owned(), ..Repository::default() };
         let is_like = |image| is_called_like(&Image::parse(image), &repository, &["api", "jobs"]);
         assert!(is_like("harbour/tide-api:1.2.3") && is_like("ghcr.io/harbour/jobs"));
         assert!(!is_like("example/tide-api:1.2.3") && !is_like("tide"));
@@ -340,7 +340,7 @@ mod tests {
 
     #[test]
     fn images_are_called_after_parts_of_a_project() {
-        let repository = Repository { folder: "/src/tide".to_owned(), files: Vec::new() };
+        let repository = Repository { name: "tide".to_owned(), ..Repository::default() };
         for (image, part) in [
             ("ghcr.io/example/tide-api:1.2.3", Some("api")),
             ("example/Tide_jobs", Some("jobs")),

@@ -29,7 +29,7 @@ const SOUGHT: &[&str] =
 /// Takes such fixes away, and says which script to look at.
 pub(super) fn settle(diagnostics: &mut [Diagnostic], repositories: &Repositories, files: &[Option<&File>]) {
     for diagnostic in diagnostics.iter_mut().filter(|it| !it.is_live) {
-        mind_server_side(&mut diagnostic.finding, repositories, files);
+        mind_applier(&mut diagnostic.finding, repositories, files);
         mind_pull(diagnostic, repositories, files);
         let Some(repair) = &diagnostic.finding.repair else { continue };
         let place = repair.changes.first().map_or(diagnostic.finding.span, Change::base);
@@ -48,14 +48,19 @@ pub(super) fn settle(diagnostics: &mut [Diagnostic], repositories: &Repositories
     }
 }
 
-/// A server-side apply does not look at what was applied last.
-fn mind_server_side(finding: &mut Finding, repositories: &Repositories, files: &[Option<&File>]) {
+/// A server-side apply does not look at what was applied last, and each sync of Argo CD's writes that anew.
+fn mind_applier(finding: &mut Finding, repositories: &Repositories, files: &[Option<&File>]) {
     let Some(help) = finding.help.as_mut().filter(|help| help.contains("edit-last-applied")) else { return };
-    let file = files.get(finding.span.source.0 as usize).copied().flatten();
-    if let Some(script) = file.and_then(|file| repositories.server_side_script(file.source.location())) {
+    let Some(file) = files.get(finding.span.source.0 as usize).copied().flatten() else { return };
+    let location = file.source.location();
+    if let Some(script) = repositories.server_side_script(location) {
         help.push_str(&format!(
             "; if it is applied with `--server-side`, as in `{script}`, another field manager has to own it first, or 1 pod is left"
         ));
+    } else if repositories.script_with(location, |line| line.contains(" apply ")).is_none() {
+        help.push_str(
+            "; if Argo CD applies it, keep the line, and use `ignoreDifferences` with `RespectIgnoreDifferences=true`",
+        );
     }
 }
 
