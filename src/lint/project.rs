@@ -298,6 +298,7 @@ impl<'f> Project<'f> {
         intent::settle(&mut diagnostics, |id| self.file(id));
         copies::settle(&mut diagnostics, &self.files);
         frozen::settle(&mut diagnostics, &self.files);
+        outdated::settle_projects(&mut diagnostics, &self.files, &groups);
         if let Some((repositories, _)) = &self.repositories {
             filled::settle(&mut diagnostics, repositories, &self.files);
             edited::settle(&mut diagnostics, repositories, &self.files);

@@ -120,6 +120,10 @@ const WORDS: &[&str] = &[
     "INFLUXDB3_OBJECT_STORE",
     "REPLICATION_MODE",
     "max_local_storage_nodes",
+    // Where an application keeps the files of its users.
+    "MEDIA_ROOT",
+    "STORAGE_",
+    "UPLOAD",
 ];
 
 /// Whether a ConfigMap's text may tell a program how to stop, who votes with it, where its data are, or that it is

@@ -3,7 +3,7 @@
 mod folders;
 mod systems;
 
-pub(super) use self::folders::is_within;
+pub(in crate::cluster) use self::folders::is_within;
 use self::folders::{has_settings, made_of_others, named_folders};
 use self::systems::{System, is_set, system_by_image, system_of};
 use super::image::is_sidecar;

@@ -2,7 +2,7 @@
 
 use crate::cluster::platform::data::{MIGRATING, holds};
 use crate::cluster::platform::image::Image;
-use crate::cluster::platform::stores::{Data, Store};
+use crate::cluster::platform::stores::{Data, Store, is_within};
 use crate::cluster::{Cluster, ContainerRef, Need, StrategyKind, WorkloadRef};
 use crate::finding::Subject;
 use crate::model::{Action, Mount, PodTemplate, Probe, Storage};
@@ -181,6 +181,7 @@ impl Cluster<'_> {
             may_be_for_data && has_no_copy()
                 || is_alone && speaks_of(mount, OF_OWN_FILES) && !speaks_of(mount, &["cache", "static", "tmp"])
                 || speaks_of(mount, OF_QUEUES)
+                || self.is_named_for_uploads(workload, mount)
                 || speaks_of(mount, &["uploads"]) && !speaks_of(mount, &["cache", "temp", "tmp"])
                 || is_of_shipper(mount)
                     && (speaks_of(mount, &["buffer", "buffers"])
@@ -192,6 +193,19 @@ impl Cluster<'_> {
                 && has_no_place()
                 && (has_state() || has_uploads())
             || self.containers(workload).filter_map(|it| it.container.named_image()).any(queues_mail) && has_no_place()
+    }
+
+    /// Whether a variable such as `UPLOAD_DIR` or `STORAGE_LOCAL_PATH` has a program keep its users' files in a mount.
+    fn is_named_for_uploads(&self, workload: WorkloadRef<'_>, mount: &Mount) -> bool {
+        const KEPT: &[&str] = &["attachment", "attachments", "media", "storage", "upload", "uploads"];
+        const PASSING: &[&str] = &["cache", "log", "logs", "temp", "tmp"];
+        let has_any = |text: &str, words| text.to_ascii_lowercase().split('/').any(|part| has_word(part, words));
+        self.containers(workload).flat_map(|it| self.written_variables(it)).any(|variable| {
+            let path = variable.text.filter(|path| is_within(path, &mount.path));
+            path.is_some_and(|path| !has_any(path, PASSING))
+                && has_any(variable.name, KEPT)
+                && !has_any(variable.name, PASSING)
+        })
     }
 }
 

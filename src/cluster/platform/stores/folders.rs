@@ -316,7 +316,7 @@ fn is_called_for_data(path: &str) -> bool {
 }
 
 /// Whether a path is a folder, or lies in it.
-pub(in crate::cluster::platform) fn is_within(path: &str, folder: &str) -> bool {
+pub(in crate::cluster) fn is_within(path: &str, folder: &str) -> bool {
     let folder = folder.trim_end_matches('/');
     !folder.is_empty() && path.strip_prefix(folder).is_some_and(|rest| rest.is_empty() || rest.starts_with('/'))
 }
