@@ -531,6 +531,17 @@ fn what_chainsaw_tests_with_is_not_in_use() {
 }
 
 #[test]
+fn lists_that_kubectl_has_printed_into_one_file_are_a_copy() {
+    for (last, severity) in [("resourceVersion: \"\"", "info"), ("name: all", "error")] {
+        let list = format!(
+            "apiVersion: v1\nitems:\n- {{apiVersion: v1, kind: Service, metadata: {{name: tide}}}}\nkind: List\nmetadata:\n  {last}\n"
+        );
+        let both = format!("{list}{}", list.replace("tide", "ebb"));
+        assert_eq!(first_finding("duplicate-key", &[("k8s/state.yaml", &both)])["severity"], severity);
+    }
+}
+
+#[test]
 fn a_copy_from_a_cluster_gets_no_fix() {
     let tide = TIDE.replace("lifecycle", "# lifecycle").replace("'true'", "'false'");
     let copy = tide.replacen("{name: tide}", "{name: tide, uid: 1b0b6a1e, resourceVersion: '812'}", 1);
