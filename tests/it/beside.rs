@@ -1054,14 +1054,15 @@ fn a_program_in_bin_is_a_script_if_its_first_line_says_so() {
 #[test]
 fn a_repository_is_called_as_its_origin_whatever_its_folder() {
     let recipe = ("Dockerfile", "FROM debian:12\nCOPY . .\nCMD bin/migrate && bin/serve; echo done\n");
-    for (url, is_own) in [
-        ("https://github.com/harbour/tide.git", true),
-        ("git@github.com:harbour/tide", true),
-        ("https://github.com/harbour/ebb", false),
-        ("/srv/mirrors/tide", false),
+    for (url, image, is_own) in [
+        ("https://github.com/harbour/tide.git", "ghcr.io/harbour/tide:1.2.0", true),
+        ("git@github.com:harbour/tide", "tide:latest", true),
+        ("git@github.com:harbour/tomcat", "tomcat:latest", false),
+        ("https://github.com/harbour/ebb", "ghcr.io/harbour/tide:1.2.0", false),
+        ("/srv/mirrors/tide", "ghcr.io/harbour/tide:1.2.0", false),
     ] {
         let settings = format!("[core]\n\tbare = false\n[remote \"origin\"]\n\turl = {url}\n");
-        let told = told(&[recipe, (".git/config", &settings)], "          image: ghcr.io/harbour/tide:1.2.0");
+        let told = told(&[recipe, (".git/config", &settings)], &format!("          image: {image}"));
         assert_eq!(is_blocked(&told), is_own, "{url}: {told:?}");
     }
 }

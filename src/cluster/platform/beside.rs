@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use super::data::{OFFICIAL, holds};
 use super::deaf::Interpreter;
 use super::own_image::OwnImages;
 use crate::cluster::{Cluster, ContainerRef, Image, WorkloadRef};
@@ -398,8 +399,10 @@ pub(super) fn is_private(image: &Image<'_>) -> bool {
     PRIVATE.iter().any(|part| image.repository.contains(part))
 }
 
+/// Whether an image has the name of a repository, and is no official one.
 pub(super) fn is_called_after(image: &Image<'_>, repository: &Repository) -> bool {
-    image.repository.contains('/') && image.name.eq_ignore_ascii_case(&repository.name)
+    (image.repository.contains('/') || !holds(&OFFICIAL, image.name))
+        && image.name.eq_ignore_ascii_case(&repository.name)
 }
 
 #[cfg(test)]
