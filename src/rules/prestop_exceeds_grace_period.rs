@@ -1,6 +1,6 @@
 use std::time::Duration;
 
-use crate::cluster::{Cluster, ContainerRef};
+use crate::cluster::{Blocked, Cluster, ContainerRef};
 use crate::finding::{Finding, Severity};
 use crate::words::seconds;
 
@@ -49,8 +49,14 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
             let or = if is_worker { "remove the delay, during which it takes new jobs" } else { "shorten the delay" };
             // The delay is then waited out to its end.
             let repair = cluster.raise_grace(container.workload, enough);
+            let is_kept = cluster.process_of(container).and_then(|it| cluster.blocks_stop_signal(&it));
+            let and = if is_kept == Some(Blocked::Always) {
+                "; and start the program by `exec`, or its shell keeps SIGTERM from it all the same"
+            } else {
+                ""
+            };
             finding
-                .help(format!("set `terminationGracePeriodSeconds: {enough}` in the pod's spec, or {or}"))
+                .help(format!("set `terminationGracePeriodSeconds: {enough}` in the pod's spec, or {or}{and}"))
                 .repair(repair.map(|repair| repair.risky_if(cluster.minds_a_slow_stop(container.workload))))
         };
         // Who waits for ever and allows an hour wants the process to go on for all of that time. So does whoever

@@ -166,6 +166,19 @@ fn labels_of_argo_cd_go_as_far_as_it_says() {
 }
 
 #[test]
+fn an_application_is_no_patch_that_empty_keys_would_change() {
+    let labels = "    kustomize:\n      commonLabels: {app.kubernetes.io/version: 1.2.3}\n";
+    let files = [
+        ("argocd/web.yaml", &*format!("{}{labels}", application("web", "web"))),
+        ("web/kustomization.yaml", "resources: [web.yaml, service.yaml]\n"),
+        ("web/web.yaml", &guarded(2, "1")),
+        ("web/service.yaml", &SERVICE.replace("{ports", "{selector: {app: web}, ports")),
+    ];
+    let help = first_finding("service-selects-version", &files)["help"].to_string();
+    assert!(help.contains("from the selectors") && !help.contains("above it"), "{help}");
+}
+
+#[test]
 fn an_image_of_an_order_takes_the_place_of_the_kustomizations() {
     let hook = "image: web, lifecycle: {preStop: {exec: {command: [sleep, '10']}}}";
     let web = guarded(2, "1").replace("image: registry.shop.net/web:1", hook);

@@ -167,7 +167,7 @@ impl Cluster<'_> {
     }
 
     /// What a container starts, as far as that is known.
-    pub(in crate::cluster) fn process_of<'c>(&'c self, container: ContainerRef<'c>) -> Option<Process<'c>> {
+    pub(crate) fn process_of<'c>(&'c self, container: ContainerRef<'c>) -> Option<Process<'c>> {
         let entries = self.entrypoints.get_or_init(|| {
             let entry = |container: ContainerRef<'_>| {
                 let words = words(container)?;

@@ -13,6 +13,17 @@ use crate::compose::value::{Node, Value};
 use crate::model::{Problem, ProblemKind};
 use crate::source::Span;
 
+/// The groups in which the programs of a cluster have their settings.
+const OF_SETTINGS: &[&str] = &[
+    "apiserver.config.k8s.io/",
+    "audit.k8s.io/",
+    "kind.x-k8s.io/",
+    "kubeadm.k8s.io/",
+    "kubelet.config.k8s.io/",
+    "kubeproxy.config.k8s.io/",
+    "kubescheduler.config.k8s.io/",
+];
+
 /// What may be any object, so that no patch is said to lack its own.
 const UNREAD: &str = "a document that cannot be read";
 
@@ -322,6 +333,8 @@ pub(super) fn objects<'s>(documents: &Documents<'s>, asked: Span, state: &mut St
                 "name its folder in `components`, and take the file out of `resources`"
             } else if said(&["apiVersion"]).starts_with("kustomize.config.k8s.io/") {
                 "name its folder in `resources`, not the file; it has to be one that the overlay is not in"
+            } else if OF_SETTINGS.iter().any(|group| said(&["apiVersion"]).starts_with(group)) {
+                "take it out of `resources`: a program of the cluster reads it from a file, and no API server takes it"
             } else {
                 state.open(asked, UNREAD);
                 "write a name"

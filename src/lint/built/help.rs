@@ -117,7 +117,7 @@ impl Carrier<'_> {
                 return format!("; write `{key}: null` in its place: other overlays may need the number in `{path}`");
             }
             // Labels and annotations of a kustomization are no patch.
-            (_, None | Some("commonAnnotations:" | "commonLabels:" | "pairs:")) => String::new(),
+            (_, None | Some("commonAnnotations:" | "commonLabels:" | "kustomize:" | "pairs:")) => String::new(),
             (_, Some(above)) => format!(
                 "; remove `{above}` above it, too, and each key that is then empty: left so, it takes away what `{path}` may have there"
             ),
