@@ -49,6 +49,7 @@ fn flux_patches_all_that_it_finds_below_a_folder_without_a_kustomization() {
 
 #[test]
 fn the_template_of_a_set_mends_what_it_leads_to() {
+    const FOR_EACH: &str = "commonLabels: {site: '{{name}}'}, images: ['registry.shop.net/web:{{tag}}']";
     for (generator, path, replicas, due) in [
         ("git: {directories: [{path: apps/*}]}", "{{path}}", 3, "info"),
         ("git: {directories: [{path: apps/*}]}", "{{path}}", 2, "error"),
@@ -59,7 +60,7 @@ fn the_template_of_a_set_mends_what_it_leads_to() {
         let set = format!(
             "apiVersion: argoproj.io/v1alpha1\nkind: ApplicationSet\nmetadata: {{name: apps}}\nspec:\n  \
              generators:\n  - {generator}\n  template:\n    spec:\n      source:\n        \
-             repoURL: https://git.shop.net/shop.git\n        path: '{path}'\n        kustomize: {{{}}}\n",
+             repoURL: https://git.shop.net/shop.git\n        path: '{path}'\n        kustomize: {{{}, {FOR_EACH}}}\n",
             scaled(replicas)
         );
         assert_eq!(severity(&[RECIPE, ("argocd/apps.yaml", &set)]), due, "{set}");

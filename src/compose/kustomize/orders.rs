@@ -23,7 +23,7 @@ const REPLACING: [(&str, &str); 3] =
 /// Its lists that are added to those of a kustomization.
 const ADDING: [&str; 5] = ["patches", "components", "replicas", "images", "labels"];
 
-/// Its mappings that are.
+/// Its mappings that are merged into those of a kustomization.
 const MERGING: [&str; 2] = ["commonLabels", "commonAnnotations"];
 
 impl<'s> Order<'s> {

@@ -1,6 +1,7 @@
 //! What an Argo CD `Application` says below `kustomize`, in the words of Flux and of a kustomization.
 //! Source: argo-cd `util/kustomize/kustomize.go`, `Build`, which runs `kustomize edit`.
 
+use super::MERGING;
 use crate::compose::kustomize::format::{is_on, items, text};
 use crate::compose::kustomize::images::split;
 use crate::compose::value::{Node, Value};
@@ -33,7 +34,12 @@ fn of_source<'s>(source: &Node<'s>) -> Option<Node<'s>> {
         spec.set("targetNamespace".into(), namespace.key_place, namespace.value);
     }
     if let Some(images) = spec.get_mut("images").and_then(Node::items_mut) {
-        *images = images.iter().filter_map(image).collect();
+        *images = images.iter().filter(|it| is_known(it)).filter_map(image).collect();
+    }
+    for name in MERGING {
+        if let Some(pairs) = spec.get_mut(name).and_then(Node::entries_mut) {
+            pairs.retain(|pair| is_known(&pair.value));
+        }
     }
     // It takes a number in quotes, too.
     for item in spec.get_mut("replicas").and_then(Node::items_mut).into_iter().flatten() {
@@ -45,6 +51,11 @@ fn of_source<'s>(source: &Node<'s>) -> Option<Node<'s>> {
     }
     keep_out_of_selectors(&mut spec);
     Some(spec)
+}
+
+/// Whether nothing is filled into a value later: that would make unknown what the files say.
+fn is_known(value: &Node<'_>) -> bool {
+    value.as_str().is_none_or(|text| !text.contains("{{") && !text.contains("${"))
 }
 
 /// The item of `images` for `web=registry/web:2`, or for `web:2`.
