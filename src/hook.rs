@@ -30,7 +30,7 @@ pub use entrypoint::{Entrypoint, Frame, Pid1, entrypoint, entrypoint_in};
 pub(crate) use outcome::{always_succeeds, ends_well};
 pub(crate) use plain::{in_shell, is_one_path, joined_option};
 pub use plain::{join_words, split_words};
-pub(crate) use wrappers::{is_shell, sole_command, unwrapped, without_preamble, without_version};
+pub(crate) use wrappers::{interpreter, is_shell, sole_command, unwrapped, without_preamble, without_version};
 
 use effect::{Effect, Status};
 use machine::{Machine, Value};

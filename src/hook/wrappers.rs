@@ -104,7 +104,7 @@ pub(super) fn is_shell_script(path: &str) -> bool {
 }
 
 /// The shell that the first line of a script names, and whether it has `-e`.
-pub(super) fn interpreter(text: &str) -> Option<(&str, bool)> {
+pub(crate) fn interpreter(text: &str) -> Option<(&str, bool)> {
     let mut words = text.strip_prefix("#!")?.lines().next()?.split_whitespace();
     let path =
         words.next().filter(|path| basename(path) != "env").or_else(|| words.find(|word| !word.starts_with('-')))?;

@@ -1,6 +1,6 @@
 use std::time::Duration;
 
-use crate::cluster::{Blocked, Cluster, ContainerRef};
+use crate::cluster::{Cluster, ContainerRef};
 use crate::finding::{Finding, Severity};
 use crate::words::seconds;
 
@@ -49,8 +49,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
             let or = if is_worker { "remove the delay, during which it takes new jobs" } else { "shorten the delay" };
             // The delay is then waited out to its end.
             let repair = cluster.raise_grace(container.workload, enough);
-            let is_kept = cluster.process_of(container).and_then(|it| cluster.blocks_stop_signal(&it));
-            let and = if is_kept == Some(Blocked::Always) {
+            let and = if cluster.is_behind_shell(container) {
                 "; and start the program by `exec`, or its shell keeps SIGTERM from it all the same"
             } else {
                 ""

@@ -321,7 +321,7 @@ impl Layout {
     pub(super) fn neighbours(&self) -> Vec<PathBuf> {
         let is_inside = |folder: &&Path| self.top.as_ref().is_some_and(|top| folder.starts_with(top));
         let Some(above) = self.folder.parent().filter(is_inside) else { return Vec::new() };
-        if folders_in(above).iter().any(|it| *it != self.folder && it.join(CHART).exists()) {
+        if unsorted(above, |kind| kind.is_dir()).any(|it| it != self.folder && it.join(CHART).exists()) {
             return Vec::new();
         }
         let further = above.parent().filter(|_| above.ends_with("charts")).filter(is_inside);
@@ -416,15 +416,19 @@ fn text_of(node: Node<'_>, key: &str) -> Option<String> {
 
 /// What is in a folder, in order. What is at the end of a link counts.
 fn entries(folder: &Path, counts: impl Fn(FileType) -> bool) -> Vec<PathBuf> {
+    let mut entries: Vec<PathBuf> = unsorted(folder, counts).collect();
+    entries.sort();
+    entries
+}
+
+/// The same as far as somebody asks.
+fn unsorted(folder: &Path, counts: impl Fn(FileType) -> bool) -> impl Iterator<Item = PathBuf> {
     let entries = std::fs::read_dir(folder).into_iter().flatten().flatten();
     let kind = |entry: &DirEntry| match entry.file_type() {
         Ok(kind) if !kind.is_symlink() => Some(kind),
         _ => std::fs::metadata(entry.path()).ok().map(|metadata| metadata.file_type()),
     };
-    let counted = entries.filter(|entry| kind(entry).is_some_and(&counts));
-    let mut entries: Vec<PathBuf> = counted.map(|entry| entry.path()).collect();
-    entries.sort();
-    entries
+    entries.filter(move |entry| kind(entry).is_some_and(&counts)).map(|entry| entry.path())
 }
 
 fn files_in(folder: &Path) -> Vec<PathBuf> {

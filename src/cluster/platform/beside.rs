@@ -6,7 +6,7 @@ use super::data::{OFFICIAL, holds};
 use super::deaf::Interpreter;
 use super::own_image::OwnImages;
 use crate::cluster::{Cluster, ContainerRef, Image, WorkloadRef};
-use crate::hook::is_shell;
+use crate::hook::interpreter;
 use crate::model::{Container, Object};
 use crate::source::Source;
 
@@ -317,7 +317,7 @@ impl Cluster<'_> {
         if !is_script(word) {
             let is_built_here = !is_foreign && repository.files.iter().any(|path| path == "Dockerfile");
             let path = word.trim_start_matches("./").to_owned();
-            let text = is_built_here.then(|| self.read(&repository, &path))?.filter(|text| is_for_shell(text))?;
+            let text = is_built_here.then(|| self.read(&repository, &path))?.filter(|it| interpreter(it).is_some())?;
             return Some(OwnScript { word: word.to_owned(), path, text });
         }
         let (path, is_whole) = repository.script(word)?;
@@ -365,12 +365,6 @@ pub fn is_script(path: &str) -> bool {
 fn is_in_bin(path: &str) -> bool {
     let (folder, name) = path.trim_start_matches("./").split_once('/').unwrap_or_default();
     ["bin", "script", "scripts"].contains(&folder) && !name.contains(['.', '/'])
-}
-
-/// Whether the first line of a file names a shell to run it.
-fn is_for_shell(text: &str) -> bool {
-    let first = text.lines().next().and_then(|line| line.strip_prefix("#!"));
-    first.is_some_and(|line| line.split_whitespace().any(is_shell))
 }
 
 /// Whether a path is that of a recipe for an image.

@@ -167,7 +167,7 @@ impl Cluster<'_> {
     }
 
     /// What a container starts, as far as that is known.
-    pub(crate) fn process_of<'c>(&'c self, container: ContainerRef<'c>) -> Option<Process<'c>> {
+    pub(in crate::cluster) fn process_of<'c>(&'c self, container: ContainerRef<'c>) -> Option<Process<'c>> {
         let entries = self.entrypoints.get_or_init(|| {
             let entry = |container: ContainerRef<'_>| {
                 let words = words(container)?;
@@ -289,6 +289,11 @@ impl Cluster<'_> {
             Pid1::DependsOnShell => Some(Blocked::WithDash),
             Pid1::Program | Pid1::Init | Pid1::Exec | Pid1::Unknown => None,
         }
+    }
+
+    /// Whether any shell would keep the stop signal from the program of a container.
+    pub fn is_behind_shell(&self, container: ContainerRef<'_>) -> bool {
+        self.process_of(container).and_then(|it| self.blocks_stop_signal(&it)) == Some(Blocked::Always)
     }
 
     /// The package manager that a container runs its program through, if the stop signal goes to it.
