@@ -61,7 +61,9 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         // Who waits for ever and allows an hour wants the process to go on for all of that time. So does whoever
         // lets a proxy outlive the delay of its only client, or gives a drain exactly the time that there is.
         let is_for_drain = takes == grace.duration() && cluster.hook_begins_drain(container);
-        if takes == Duration::MAX && grace.seconds >= 3600 || is_for_drain || cluster.outlives_its_client(container) {
+        let is_meant =
+            takes == Duration::MAX && grace.seconds >= 3600 || is_for_drain || cluster.outlives_its_client(container);
+        if is_meant || cluster.is_never_told(container) {
             finding = finding.severity(Severity::Info);
         }
         finding.timeline = cluster.timeline(container);

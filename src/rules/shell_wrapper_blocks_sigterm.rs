@@ -56,9 +56,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
             .severity(Severity::Info),
         };
         let advice = advice(&process, blocked);
-        // A server goes on serving until it is killed, and the last new request came long before.
-        let serves_on = blocked == Blocked::Always && process.entry.init.is_none() && cluster.is_exposed(container);
-        let is_mild = serves_on || blocked == Blocked::BetweenRuns;
+        let is_mild = cluster.serves_behind_shell(&process) || blocked == Blocked::BetweenRuns;
         let finding = if is_mild { finding.severity(Severity::Info) } else { finding };
         let (finding, advice) = match process.starter {
             Some(Starter { path, line, called_as, .. }) => {

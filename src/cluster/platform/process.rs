@@ -296,6 +296,20 @@ impl Cluster<'_> {
         self.process_of(container).and_then(|it| self.blocks_stop_signal(&it)) == Some(Blocked::Always)
     }
 
+    /// Whether a server behind such a shell goes on serving until it is killed, long after its last new request came.
+    pub fn serves_behind_shell(&self, process: &Process<'_>) -> bool {
+        self.blocks_stop_signal(process) == Some(Blocked::Always)
+            && process.entry.init.is_none()
+            && self.is_exposed(process.container)
+    }
+
+    /// The same for a container, if that is at least twice as long as new requests come: it does not matter when its hook ends.
+    pub fn is_never_told(&self, container: ContainerRef<'_>) -> bool {
+        let enough = self.due_delay(container).saturating_mul(2);
+        self.process_of(container).is_some_and(|it| self.serves_behind_shell(&it))
+            && self.grace_of(container.workload).is_some_and(|grace| grace.seconds >= enough)
+    }
+
     /// The package manager that a container runs its program through, if the stop signal goes to it.
     ///
     /// npm starts the program through a shell and does not pass the signal on to it.
