@@ -181,6 +181,8 @@ pub struct Cluster<'o> {
     lacks: OnceLock<numbers::quota::Lacks>,
     /// The workloads for whose updates a quota in another folder has no room.
     outgrowing: OnceLock<foldhash::HashSet<u32>>,
+    /// The folders with an object in a version of the API that is gone.
+    outdated_folders: OnceLock<foldhash::HashSet<String>>,
     /// The kustomizations.
     kustomizations: OnceLock<ByFolder>,
     /// Whether one of them writes labels into selectors.
@@ -357,6 +359,7 @@ impl<'o> Cluster<'o> {
             quotas_of_budgets: OnceLock::new(),
             lacks: OnceLock::new(),
             outgrowing: OnceLock::new(),
+            outdated_folders: OnceLock::new(),
             kustomizations: OnceLock::new(),
             labels_selectors: OnceLock::new(),
             misspelled: OnceLock::new(),

@@ -9,6 +9,7 @@ use super::numbers::provided::Provided;
 use super::platform::installed::Installed;
 use super::platform::load_balancer::GoogleGateways;
 use super::platform::mesh::MeshDefault;
+use super::platform::outdated::OutdatedProjects;
 use super::platform::rescalers::Rescaler;
 use super::relations::demand::{Care, Demand, Tellers, is_reached_at_home};
 use super::relations::draft::{has_real_address, images_to_fill_in};
@@ -47,6 +48,7 @@ pub(super) struct Owner {
     pub(super) mesh: Option<MeshDefault>,
     /// The versions of what it installs.
     pub(super) installed: Installed,
+    pub(super) outdated: OutdatedProjects,
     /// What other programs are told about replicas.
     pub(super) rescalers: Arc<Vec<Rescaler>>,
     /// What the project's PriorityClasses say.
@@ -74,12 +76,12 @@ impl Cluster<'_> {
     /// Learns from all that is written in a project, and from the names of what Helm installs, what its owner asks for.
     pub(crate) fn know_owner<'p>(
         &mut self,
-        objects: impl Iterator<Item = &'p Object>,
-        files: impl Iterator<Item = &'p Source> + Clone,
+        files: impl Iterator<Item = (&'p Source, &'p [Object])> + Clone,
         releases: impl Iterator<Item = &'p str>,
         join: Join<'_>,
     ) {
-        let tellers = Tellers::by(objects);
+        self.owner.outdated = OutdatedProjects::of(files.clone());
+        let tellers = Tellers::by(files.clone().flat_map(|(_, objects)| objects));
         let others = || tellers.others.iter().copied();
         self.owner.is_for_flux = others().any(|object| object.group() == "kustomize.toolkit.fluxcd.io");
         self.owner.has_flux_variables =
@@ -88,7 +90,7 @@ impl Cluster<'_> {
             relations::server_side::syncs(others().filter(|it| self.purposes.of_file(it.span) < Purpose::Aside));
         self.owner.priorities = Priorities::of(others());
         let used = others().filter(|it| self.purposes.of_file(it.span) == Purpose::Use);
-        self.owner.provided = Arc::new(Provided::of(used, files));
+        self.owner.provided = Arc::new(Provided::of(used, files.map(|(source, _)| source)));
         let namespaces = namespaces_by_folder(others(), &self.purposes);
         let namespace_at = |place| namespaces.get(self.purposes.folder(place)).copied();
         self.owner.with_quota = Quotas::of(&tellers.others, &self.purposes, namespace_at);

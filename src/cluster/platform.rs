@@ -21,6 +21,7 @@ mod lenders;
 pub(super) mod load_balancer;
 pub(super) mod mesh;
 pub(super) mod mounted;
+pub(super) mod outdated;
 pub(super) mod own_image;
 mod packed;
 pub(super) mod pin;

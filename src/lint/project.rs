@@ -161,7 +161,7 @@ impl<'f> Project<'f> {
         for file in all.clone() {
             file.signs.iter().for_each(|sign| cluster.know(sign, &file.source));
         }
-        cluster.know_owner(all.clone().flat_map(|file| &file.objects), all.map(|file| &file.source), releases, join);
+        cluster.know_owner(all.map(|file| (&file.source, file.objects.as_slice())), releases, join);
         if let Some(worlds) = worlds.filter(|worlds| worlds.has_left_over()) {
             let folder = |id: SourceId| by_id.get(id.0 as usize)?.map(|file| folder_of(file.source.location()));
             cluster.put_aside(|id| folder(id).is_some_and(|folder| worlds.is_left_over(folder)));
@@ -298,7 +298,6 @@ impl<'f> Project<'f> {
         intent::settle(&mut diagnostics, |id| self.file(id));
         copies::settle(&mut diagnostics, &self.files);
         frozen::settle(&mut diagnostics, &self.files);
-        outdated::settle_projects(&mut diagnostics, &self.files, &groups);
         if let Some((repositories, _)) = &self.repositories {
             filled::settle(&mut diagnostics, repositories, &self.files);
             edited::settle(&mut diagnostics, repositories, &self.files);

@@ -852,9 +852,11 @@ fn a_cluster_may_be_as_old_as_its_manifests() {
     let web = deployment("          image: registry.tide.net/tide:1");
     let scaler = "apiVersion: autoscaling/v2beta2\nkind: HorizontalPodAutoscaler\nmetadata: {name: ebb}\n\
                   spec: {maxReplicas: 4, scaleTargetRef: {apiVersion: apps/v1, kind: Deployment, name: ebb}}\n";
-    for (file, applicability) in [("k8s/scaler.yaml", None), ("other/scaler.yaml", Some("safe"))] {
+    for (file, applicability) in [("k8s/scaler.yaml", "unsafe"), ("other/scaler.yaml", "safe")] {
         let files = [("k8s/web.yaml", web.as_str()), ("k8s/service.yaml", SERVICE), (file, scaler)];
-        assert_eq!(first_finding("missing-prestop-delay", &files)["fix"]["applicability"].as_str(), applicability);
+        let delay = first_finding("missing-prestop-delay", &files);
+        assert_eq!(delay["fix"]["applicability"], applicability);
+        assert_eq!(delay["help"].as_str().unwrap().contains("{exec: {command:"), applicability == "unsafe", "{delay}");
         let way = "older than 1.26, name that by `--kubernetes-version`, or in a `lameduck.yaml` of its folder";
         assert!(first_finding("kind-not-served", &files)["help"].as_str().unwrap().ends_with(way));
     }

@@ -117,8 +117,11 @@ fn the_download_of_a_release_gets_no_fix() {
 #[test]
 fn the_cluster_of_an_old_ingress_above_may_know_no_sleep() {
     let ingress = "apiVersion: networking.k8s.io/v1beta1\nkind: Ingress\nmetadata: {name: ebb}\nspec: {}\n";
-    for (path, applicability) in [("k8s/ingress.yaml", None), ("other/ingress.yaml", Some("safe"))] {
-        assert_eq!(missing_delay("", (path, ingress))["fix"]["applicability"].as_str(), applicability);
+    let three = ["ebb", "flow", "surf"].map(|name| ingress.replace("ebb", name)).join("---\n");
+    for (path, text, applicability) in
+        [("k8s/in.yaml", ingress, "unsafe"), ("other/in.yaml", ingress, "safe"), ("other/in.yaml", &three, "unsafe")]
+    {
+        assert_eq!(missing_delay("", (path, text))["fix"]["applicability"], applicability, "{path}: {text}");
     }
 }
 

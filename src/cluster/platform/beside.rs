@@ -274,8 +274,12 @@ impl Cluster<'_> {
 
     /// What is too old in the cluster of an object's repository. A version that the user names comes first.
     pub(in crate::cluster) fn too_old_for(&self, object: &Object) -> Option<TooOld> {
-        let found = (self.beside.as_ref()?.repositories.old_cluster)(self.location_of(object)?);
-        found.filter(|it| *it == TooOld::Webhook || !self.names_version)
+        let both = self.beside.as_ref().zip(self.location_of(object));
+        let found = both.and_then(|(beside, location)| (beside.repositories.old_cluster)(location));
+        if self.names_version {
+            return found.filter(|it| *it == TooOld::Webhook);
+        }
+        found.or_else(|| self.is_among_outdated(object).then_some(TooOld::Kubernetes))
     }
 
     /// Whether a script that is called after k3s installs it for an object's repository, not to try something, and no script
