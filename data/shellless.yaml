@@ -55,3 +55,5 @@
 - {image: "*kedacore/keda-metrics-apiserver", since: "2.0", source: "https://github.com/kedacore/keda/blob/main/Dockerfile.adapter"}
 - {image: "*external-secrets/external-secrets", since: "0.9", but: [ubi], source: "https://github.com/external-secrets/external-secrets/blob/main/Dockerfile"}
 - {image: "*linkerd/tap", source: "https://github.com/linkerd/linkerd2/blob/main/viz/tap/Dockerfile"}
+# Built by ko on its usual base, which is static.
+- {image: "gcr.io/knative-releases/knative.dev/serving/cmd/*", source: "https://github.com/knative/serving/blob/main/.ko.yaml; https://ko.build/configuration/"}
