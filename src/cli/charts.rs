@@ -14,6 +14,7 @@ mod packed;
 mod past;
 mod registries;
 mod run;
+mod schemas;
 mod texts;
 
 use std::cell::RefCell;

@@ -27,6 +27,8 @@ const OUTPUT: u64 = 64 * 1024 * 1024;
 /// How much of its complaints is read.
 const COMPLAINTS: u64 = 64 * 1024;
 
+const WITHOUT_SCHEMAS: &str = "--skip-schema-validation";
+
 /// A Helm that was found on this machine.
 #[derive(Clone)]
 pub(super) struct Helm {
@@ -92,7 +94,7 @@ impl Helm {
     }
 
     /// What `helm template` prints for a release of a chart with some files of values, the last one winning, and values
-    /// that no file has, which win over these.
+    /// that no file has, which win over these. They are only held against its schemas if it `validates`.
     pub(super) fn template(
         &self,
         release: &str,
@@ -100,6 +102,7 @@ impl Helm {
         values: &[PathBuf],
         more: Option<String>,
         version: Version,
+        validates: bool,
     ) -> Result<String, Refusal> {
         let home = self.home.get_or_init(|| Scratch::new().ok()).as_ref();
         let home = home.ok_or_else(|| Refusal::NotStarted("no temporary folder can be made".to_owned()))?;
@@ -114,6 +117,7 @@ impl Helm {
         // Without it, a chart for KEDA would seem to have one pod.
         command.args(["--api-versions", "keda.sh/v1alpha1,keda.sh/v1alpha1/ScaledObject"]);
         command.args(self.more_versions().into_iter().flat_map(|version| ["--api-versions", version]));
+        command.args((!validates).then_some(WITHOUT_SCHEMAS));
         for file in values {
             command.args([OsStr::new("-f"), file.as_os_str()]);
         }
@@ -217,6 +221,9 @@ fn ending(mut pipe: impl Read) -> Vec<u8> {
 /// The sentence of Helm's that says what is wrong, without what it says every time.
 fn said(complaints: &str) -> String {
     let is_news = |line: &&str| !line.is_empty() && !line.starts_with("Use --debug") && !line.starts_with("level=");
+    if complaints.contains(&format!("unknown flag: {WITHOUT_SCHEMAS}")) {
+        return "Helm 3.16 or later: an older one would fetch what its schema refers to".to_owned();
+    }
     if complaints.contains("meet the specifications of the schema") {
         // Helm lists them in another order each time.
         let fault = complaints.lines().filter_map(|line| line.trim().strip_prefix("- ")).min();

@@ -384,10 +384,14 @@ fn own_objects_are_judged_without_charts_that_are_not_downloaded() {
     let Some((project, write)) = begin_chart("") else { return };
     let database = "{name: postgresql, alias: db, version: 16.x, repository: 'oci://registry.invalid/charts'}";
     write("Chart.yaml", &format!("apiVersion: v2\nname: web\nversion: 1.0.0\ndependencies: [{database}]\n"));
-    write("values.yaml", "db: {enabled: true}\n");
+    write("values.yaml", "db: {enabled: true, writers: 3}\n");
     for (template, expected) in [
         (WEB.to_owned(), "templates/web.yaml:9 missing-prestop-delay\n"),
         (WEB.replace("replicas: 3", "replicas: {{ .Values.db.readers }}"), ""),
+        (
+            WEB.replace("replicas: 3", "replicas: {{ .Values.db.writers }}"),
+            "templates/web.yaml:9 missing-prestop-delay\n",
+        ),
         (WEB.replace("{name: web}", "{name: {{ include \"postgresql.name\" . }} }"), ""),
     ] {
         write("templates/web.yaml", &template);
@@ -395,6 +399,29 @@ fn own_objects_are_judged_without_charts_that_are_not_downloaded() {
         assert_eq!(found(&report), expected);
         assert!(report["summary"]["incomplete"].to_string().contains("(postgresql): run `helm dependency build .`"));
         assert_eq!(print(project.path(), &["--isolated", "--diff"]), b"");
+    }
+}
+
+#[test]
+fn helm_fetches_nothing_that_a_schema_refers_to() {
+    let server = std::net::TcpListener::bind("127.0.0.1:0").unwrap();
+    server.set_nonblocking(true).unwrap();
+    let schema = format!(r#"{{"$ref": "http://{}/schema.json"}}"#, server.local_addr().unwrap());
+    for (chart, is_packed) in [("", false), ("charts/db/", false), ("charts/db/", true)] {
+        let Some((project, write)) = begin_chart("") else { return };
+        write("templates/web.yaml", &WEB.replace("web:1", "web:{{ .Chart.Version }}"));
+        write("charts/db/Chart.yaml", "apiVersion: v2\nname: db\nversion: 1.0.0\n");
+        write(&format!("{chart}values.schema.json"), &schema);
+        if is_packed {
+            let charts = project.path().join("charts");
+            assert!(
+                Command::new("helm").args(["package", "db"]).current_dir(&charts).output().unwrap().status.success()
+            );
+            std::fs::remove_dir_all(charts.join("db")).unwrap();
+        }
+        let report = report(project.path(), &["--isolated", "--select", "missing-prestop-delay"]);
+        assert!(server.accept().is_err(), "{chart}");
+        assert_eq!(found(&report), "templates/web.yaml:9 missing-prestop-delay\n", "{chart}");
     }
 }
 

@@ -46,13 +46,25 @@ pub(super) fn is_stage(word: &str) -> bool {
 
 /// Of a chart's files, the one for production, behind the common one. None where others may be layers as well.
 pub(super) fn production(own: &[PathBuf], common_outside: impl FnOnce() -> Vec<PathBuf>) -> Option<Vec<PathBuf>> {
-    let production = own.iter().find(|file| is_only(file, PRODUCTION))?;
+    let production = own.iter().find(|file| is_only(file, PRODUCTION)).or_else(|| production_in_family(own))?;
     let may_be_layer = |file: &&PathBuf| words(file).iter().any(|it| it == "default" || COMMON.contains(&it.as_str()));
     let outside = common_outside().into_iter().filter(|file| is_in_reach(file, production));
     let layers: BTreeSet<PathBuf> = own.iter().filter(may_be_layer).cloned().chain(outside).collect();
     // Clusters are called `shared` and `global`, too.
     (layers.len() <= 1 && layers.iter().all(|it| is_only(it, &["base", "common"])))
         .then(|| layers.into_iter().chain([production.clone()]).collect())
+}
+
+/// The one for production among files that are called alike but for their environments: `shop-uat`, `shop-prod`.
+fn production_in_family(own: &[PathBuf]) -> Option<&PathBuf> {
+    let family = |file: &PathBuf| words(file).into_iter().filter(|word| !is_stage(word)).collect::<Vec<_>>();
+    let is_it = |file: &&PathBuf| PRODUCTION.iter().any(|word| words(file).contains(*word));
+    let [production] = own.iter().filter(is_it).collect::<Vec<_>>()[..] else { return None };
+    let name = family(production);
+    // Secrets are a layer on something else.
+    let is_whole = !name.iter().any(|word| ["enc", "secret", "secrets", "sops"].contains(&word.as_str()));
+    let is_member = |file: &PathBuf| family(file) == name && words(file).len() == name.len() + 1;
+    (is_whole && own.len() > 1 && own.iter().all(is_member)).then_some(production)
 }
 
 /// A file behind those that it may be a layer on: the nearest common one, and `prod` for `prod-eu`. One that names no
@@ -131,6 +143,15 @@ mod tests {
         assert_eq!(of("prod.yaml common.yaml dev.yaml"), Some(paths("common.yaml prod.yaml")));
         assert_eq!(of("prod.yaml common.yaml global.yaml"), None);
         assert_eq!(of("prod.yaml common-eu.yaml"), None);
+        assert_eq!(of("shop-uat.yaml shop-prod.yaml"), Some(paths("shop-prod.yaml")));
+        for names in [
+            "shop-prod.yaml",
+            "eu-prod.yaml us-prod.yaml",
+            "eu-prod.yaml dev.yaml",
+            "secrets-prod.yaml secrets-dev.yaml",
+        ] {
+            assert_eq!(of(names), None, "{names}");
+        }
         let outside = || paths("envs/common.yaml vault/base/values.yaml");
         assert_eq!(production(&paths("web/prod.yaml"), outside), Some(paths("envs/common.yaml web/prod.yaml")));
     }

@@ -10,7 +10,7 @@ use ignore::gitignore::Gitignore;
 
 use super::cache::Ingredients;
 use super::given::Given;
-use super::packed;
+use super::{packed, schemas};
 use crate::cli::helm::Scratch;
 use crate::cli::origins::CHART;
 use crate::compose::helm::{FOLDERS_OF_VALUES, RELEASE, first, is_for_environment, leans_on};
@@ -54,6 +54,7 @@ pub(super) struct Layout {
     /// Whether the run is about files in it.
     pub(super) is_asked: bool,
     contents: OnceLock<[u8; 32]>,
+    has_open_schema: OnceLock<bool>,
 }
 
 /// Where charts of the first version list their dependencies.
@@ -123,6 +124,7 @@ impl Layout {
             stray: None,
             is_asked: true,
             contents: OnceLock::new(),
+            has_open_schema: OnceLock::new(),
         };
         if wanted {
             layout.tests = files_in(&folder.join("ci")).into_iter().filter(|file| is_values(file)).collect();
@@ -144,13 +146,16 @@ impl Layout {
         if is_release_name(&self.chart) { &self.chart } else { RELEASE }
     }
 
-    /// The same chart without some that it depends on, if its own objects are the same then. `texts` are its templates.
-    pub(super) fn without(&self, absent: &BTreeSet<&str>, texts: &[String]) -> Option<Self> {
+    /// The same chart without some that it depends on, if its own objects are the same then. `texts` are its templates,
+    /// `values` its own.
+    pub(super) fn without(&self, absent: &BTreeSet<&str>, texts: &[String], values: &str) -> Option<Self> {
+        let values = first(SourceId(0), values);
+        let values = values.as_ref().and_then(|parsed| parsed.trees.first()).map(|tree| tree.root());
         let recipe = Recipe::read(&self.folder)?;
         let lists =
             [CHART, REQUIREMENTS].map(|file| std::fs::read_to_string(self.folder.join(file)).unwrap_or_default());
         let mut asked = recipe.dependencies.iter().filter(|one| absent.contains(&one.name.as_str()));
-        let is_needed = asked.any(|one| texts.iter().chain(&lists).any(|text| leans_on(text, &one.alias)));
+        let is_needed = asked.any(|one| texts.iter().chain(&lists).any(|text| leans_on(text, &one.alias, values)));
         let absent = absent.iter().map(|&name| name.to_owned()).collect();
         (!texts.is_empty() && !is_needed).then(|| Self { absent, ..self.clone() })
     }
@@ -288,6 +293,12 @@ impl Layout {
             self.beside.iter().for_each(|(_, folder)| all.folder(folder, DEEPEST * 2));
             all.digest()
         })
+    }
+
+    /// Whether Helm would fetch other documents to hold values against its schemas.
+    pub(super) fn has_open_schema(&self) -> bool {
+        let mut charts = self.beside.iter().map(|(_, folder)| folder).chain([&self.folder]);
+        *self.has_open_schema.get_or_init(|| charts.any(|chart| schemas::refer_outside(chart, DEEPEST)))
     }
 
     /// Whether a file is in its folder, or in that of a chart beside it that it needs.

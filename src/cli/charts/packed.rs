@@ -10,9 +10,14 @@ use flate2::read::GzDecoder;
 /// How much may come out of one archive.
 const LONGEST: u64 = 64 * 1024 * 1024;
 
+/// The files of an archive.
+pub(super) fn open(archive: impl Read) -> tar::Archive<impl Read> {
+    tar::Archive::new(GzDecoder::new(archive).take(LONGEST))
+}
+
 /// Unpacks an archive into a private folder; answers with the chart's.
 pub(super) fn unpack(archive: &Path, to: &Path) -> io::Result<PathBuf> {
-    let mut files = tar::Archive::new(GzDecoder::new(File::open(archive)?).take(LONGEST));
+    let mut files = open(File::open(archive)?);
     files.set_preserve_permissions(false);
     std::fs::create_dir_all(to)?;
     let mut chart = None;

@@ -195,7 +195,7 @@ impl Run<'_> {
         let Fed { files, input, own, without } = self.fed()?;
         let copy = copy(layout, Instead { own, without: &without, texts: self.texts }).map_err(|error| said(&error))?;
         let release = self.given.release.as_deref().unwrap_or_else(|| self.layout.release());
-        self.helm.template(release, copy.chart(), files, input, self.config.kubernetes)
+        self.helm.template(release, copy.chart(), files, input, self.config.kubernetes, !self.layout.has_open_schema())
     }
 
     /// Values that are in no file never get into one: then Helm gets all of them on its standard input.

@@ -45,8 +45,11 @@ impl Run<'_> {
         let filled = files.into_iter().zip(&others);
         let filled = filled.filter_map(|(file, text)| Some((file, helm::with_placeholders(text, &others)?)));
         let changed: Vec<_> = spare.into_iter().map(|(file, _)| (file, String::new())).chain(filled).collect();
-        let layout = self.layout.without(&absent, &others).filter(|_| !absent.is_empty() || !changed.is_empty());
-        let Some(layout) = layout else { return Some((nothing, lasts)) };
+        let own = self.given.own.clone().unwrap_or_else(|| self.layout.folder.join("values.yaml"));
+        let layout = self.layout.without(&absent, &others, &self.texts.read(&own).unwrap_or_default());
+        let Some(layout) = layout.filter(|_| !absent.is_empty() || !changed.is_empty()) else {
+            return Some((nothing, lasts));
+        };
         let texts = self.texts.with(changed);
         match (Run { layout: &layout, texts: &texts, config: self.config.clone(), ..*self }).make(name) {
             Ok((own, lasts)) if !own.text.is_empty() => {
@@ -131,6 +134,9 @@ impl Run<'_> {
     /// The place in a sentence of Helm's, and what is needed.
     fn locate(&self, said: &str) -> (Option<Span>, String) {
         if let Some(missing) = absent_in(said) {
+            // Helm names a chart once for each of its aliases.
+            let mut named = BTreeSet::new();
+            let missing = missing.split(", ").filter(|name| named.insert(*name)).collect::<Vec<_>>().join(", ");
             let folder = if self.layout.name.is_empty() { "." } else { &self.layout.name };
             return (None, format!("{DEPENDENCIES} ({missing}): run `helm dependency build {folder}`"));
         }
