@@ -57,7 +57,7 @@ pub use place::{Chart, Dependency, Instance, TemplateFile, VALUES, ValuesFile, p
 pub use recipe::{is_deprecated, is_published, is_recipe, oldest_kubernetes};
 pub use releases::{Kept, Package, Release, Start, ValuesFrom, Way, kept, only, orders_charts, releases};
 pub use remedies::{Remedy, Wish, apart, remedies};
-pub use required::with_placeholders;
+pub use required::{lacks_image, with_any_image, with_placeholders};
 pub use template::unclosed;
 pub use values::together;
 

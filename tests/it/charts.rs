@@ -439,6 +439,15 @@ fn a_secret_that_wants_a_value_hides_no_other_object() {
 }
 
 #[test]
+fn an_image_that_a_pipeline_sets_hides_nothing() {
+    let Some((project, write)) = begin_chart("") else { return };
+    write("templates/web.yaml", &WEB.replace("web:1", "{{ $.Values.image.repository }}:{{.Values.image.tag}}"));
+    let report = report(project.path(), &["--isolated", "--select", "missing-prestop-delay"]);
+    assert_eq!(found(&report), "templates/web.yaml:9 missing-prestop-delay\n");
+    assert!(report["summary"]["incomplete"].to_string().contains("image.repository"));
+}
+
+#[test]
 fn a_monitor_without_its_switch_hides_no_other_object() {
     let Some((project, write)) = begin_chart("") else { return };
     write("templates/web.yaml", &WEB.replace("web:1", "web:{{ .Chart.Version }}"));
@@ -1080,6 +1089,26 @@ fn a_release_that_is_changed_elsewhere_is_incomplete() {
         "apiVersion: helm.toolkit.fluxcd.io/v2\nkind: HelmRelease\nmetadata: {name: api}\nspec: {values: {budget: {}}}\n",
     );
     assert_eq!(judged(""), ("info".into(), false));
+}
+
+#[test]
+fn what_a_plugin_passes_is_not_missing() {
+    let Some((project, write)) = begin_chart("charts/web") else { return };
+    write("charts/web/values.yaml", "team: ''\n");
+    write(
+        "charts/web/templates/team.yaml",
+        "apiVersion: v1\nkind: Namespace\nmetadata:\n  name: {{ .Values.team }}-prod\n",
+    );
+    for (told, errors) in [("{name: HELM_ARGS, value: --set team=till}", 0), ("{name: AVP_TYPE, value: vault}", 1)] {
+        let source = format!("{{path: charts/web, plugin: {{env: [{told}]}}}}");
+        write(
+            "app.yaml",
+            &format!(
+                "apiVersion: argoproj.io/v1alpha1\nkind: Application\nmetadata: {{name: web}}\nspec: {{source: {source}}}\n"
+            ),
+        );
+        assert_eq!(report(project.path(), &["--isolated"])["summary"]["errors"], errors, "{told}");
+    }
 }
 
 #[test]

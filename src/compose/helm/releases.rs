@@ -187,9 +187,19 @@ pub(super) fn of_argo(root: Node<'_>, fill: Fill<'_>) -> Vec<Release> {
         }
         let set = helm.and_then(|helm| helm.get("parameters")).into_iter().flat_map(|entry| entry.value.items());
         set.for_each(|item| release.inline.set(item, fill));
+        if let Some(plugin) = source.get("plugin").filter(|plugin| passes_values(plugin.value)) {
+            release.amend(plugin.key_span, "Argo CD, for the values that its `plugin` passes");
+            release.is_uncounted = true;
+        }
         Some(release)
     };
     sources.filter_map(read).collect()
+}
+
+/// Whether what a plugin of Argo CD is told looks like values, or options for Helm.
+fn passes_values(plugin: Node<'_>) -> bool {
+    let mut told = ["env", "parameters"].iter().filter_map(|key| Some(plugin.get(key)?.value.to_json().to_lowercase()));
+    told.any(|text| ["values", "--set", "-f "].iter().any(|word| text.contains(word)))
 }
 
 pub(super) fn filled(mut way: Way, fill: Fill<'_>) -> Way {

@@ -6,6 +6,8 @@ use super::template::{Kind, pieces};
 
 const REQUIRED: &str = "required \"";
 
+const IMAGE: &str = ".Values.image.";
+
 /// What would make a number or a truth of a placeholder.
 const CONVERSIONS: &[&str] = &["atoi", "eq", "float64", "int", "int64", "ne", "ternary"];
 
@@ -28,6 +30,29 @@ pub fn with_placeholders(template: &str, templates: &[String]) -> Option<String>
         }
     }
     (changed != template).then_some(changed)
+}
+
+/// A template with placeholders for the parts of its image, for values without any `image`: a pipeline sets that.
+pub fn with_any_image(template: &str) -> Option<String> {
+    const PARTS: &[&str] = &["digest", "name", "pullPolicy", "registry", "repository", "tag"];
+    let mut changed = template.to_owned();
+    for (at, _) in template.match_indices(IMAGE) {
+        let (before, behind) = (template.get(..at)?, template.get(at + IMAGE.len()..)?);
+        let part = behind.split([' ', ')', '}', '|']).next().filter(|part| PARTS.contains(part));
+        let before = before.strip_suffix('$').unwrap_or(before);
+        if let Some(part) = part.filter(|_| before.ends_with([' ', '(', '{', '|'])) {
+            let read = before.len()..at + IMAGE.len() + part.len();
+            let (length, instead) = (read.len(), format!("\"{}\"", placeholder(part)));
+            changed.replace_range(read, &format!("{instead:length$}"));
+        }
+    }
+    (changed != template).then_some(changed)
+}
+
+/// Whether Helm refuses a chart for that.
+pub fn lacks_image(said: &str) -> bool {
+    let read = said.split_once(">: nil pointer evaluating").and_then(|(before, _)| before.rsplit_once(IMAGE));
+    read.is_some_and(|(_, part)| part.chars().all(char::is_alphabetic))
 }
 
 fn is_always_required(key: &str, templates: &[String]) -> bool {

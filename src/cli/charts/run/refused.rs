@@ -1,6 +1,7 @@
 //! A chart that Helm refuses: why, and what can be had of it all the same.
 
 use std::collections::BTreeSet;
+use std::path::Path;
 
 use super::Run;
 use crate::cli::helm::Refusal;
@@ -43,7 +44,15 @@ impl Run<'_> {
         });
         let (files, others): (Vec<_>, Vec<String>) = others.into_iter().unzip();
         let filled = files.into_iter().zip(&others);
-        let filled = filled.filter_map(|(file, text)| Some((file, helm::with_placeholders(text, &others)?)));
+        // Each chart in it has an `image` of its own.
+        let own_templates = self.layout.folder.join("templates");
+        let lacks_image = helm::lacks_image(said) && blamed.as_ref().is_some_and(|it| it.starts_with(&own_templates));
+        let fill = |file: &Path, text: &String| {
+            let with_image =
+                if lacks_image && file.starts_with(&own_templates) { helm::with_any_image(text) } else { None };
+            helm::with_placeholders(with_image.as_ref().unwrap_or(text), &others).or(with_image)
+        };
+        let filled = filled.filter_map(|(file, text)| fill(&file, text).map(|text| (file, text)));
         let changed: Vec<_> = spare.into_iter().map(|(file, _)| (file, String::new())).chain(filled).collect();
         let own = self.given.own.clone().unwrap_or_else(|| self.layout.folder.join("values.yaml"));
         let layout = self.layout.without(&absent, &others, &self.texts.read(&own).unwrap_or_default());
@@ -149,12 +158,12 @@ impl Run<'_> {
             let start = text.split_inclusive('\n').take(line.saturating_sub(1)).map(str::len).sum::<usize>();
             Some(Span::new(*self.ids.get(&file)?, to_u32(start), to_u32(start)))
         });
-        (place, cause(words))
+        (place, cause(words, !self.layout.dependencies.is_empty()))
     }
 }
 
 /// What a template lacks, from the end of Helm's way through all that it includes.
-fn cause(words: &str) -> String {
+fn cause(words: &str, has_dependencies: bool) -> String {
     let last = words.rfind("\" at <").and_then(|at| words.get(at + "\" at ".len()..)).unwrap_or(words);
     let value = || {
         let (path, _) = last.strip_prefix('<')?.split_once(">: nil pointer evaluating")?;
@@ -162,7 +171,12 @@ fn cause(words: &str) -> String {
     };
     let definition = || {
         let (name, _) = last.split_once("no template \"")?.1.split_once('"')?;
-        Some(format!("the definition `{name}`, which may be in a dependency that is not downloaded"))
+        let place = if has_dependencies {
+            "may be in a dependency that is not downloaded"
+        } else {
+            "none of its templates has"
+        };
+        Some(format!("the definition `{name}`, which {place}"))
     };
     value().or_else(definition).unwrap_or_else(|| last.to_owned())
 }
@@ -221,8 +235,8 @@ mod tests {
             ("<$db.host>: nil pointer evaluating interface {}.host", "<$db.host>: nil pointer"),
             (r#"<include "a" .>: error calling include: template: no template "a" associated"#, "the definition `a`"),
         ] {
-            assert!(cause(last).starts_with(told), "{last}");
-            assert_eq!(cause(&format!("{way}{last}")), cause(last));
+            assert!(cause(last, true).starts_with(told), "{last}");
+            assert_eq!(cause(&format!("{way}{last}"), true), cause(last, true));
         }
     }
 
