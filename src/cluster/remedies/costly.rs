@@ -155,7 +155,7 @@ impl Cluster<'_> {
         let is_on_folder = || self.obstacles(workload).iter().any(|it| matches!(it.need, Need::Folder(_)));
         let of_one = self.rollout_at(workload, 1).filter(|_| self.has_open_count(workload));
         self.may_miss_its_volume(store)
-            || !store.expendable && self.rollouts_of(workload).chain(of_one).any(|it| it.surge > 0) && is_on_folder()
+            || self.rollouts_of(workload).chain(of_one).any(|it| it.surge > 0) && is_on_folder()
     }
 
     /// Whether the pods of a workload may have data that nobody else has, and no place for them that outlives them.

@@ -385,7 +385,11 @@ impl Cluster<'_> {
     fn may_fill_its_node(&self, workload: WorkloadRef<'_>) -> bool {
         // Several pods may be one on each node. Half of a usual one is 2 cores, or 8 GiB; a DaemonSet has to fit the smallest.
         let is_alone = self.may_be_one_pod(workload) || self.replicas_of(workload).lowest == Some(1);
-        let (cores, gibibytes): (i64, i64) = if is_alone {
+        // Nodes that are reserved for some pods are hardly larger than these need.
+        let has_reserved_nodes = self.template_of(workload).is_some_and(|PodTemplate { spec, .. }| {
+            spec.node_values().any(|pool| spec.tolerations.iter().any(|it| it.value == *pool))
+        });
+        let (cores, gibibytes): (i64, i64) = if is_alone && !has_reserved_nodes {
             (16, 16)
         } else if workload.is_per_node() {
             (1, 4)
