@@ -57,6 +57,14 @@ pub(super) fn settle<'f>(diagnostics: &mut [Diagnostic], file: impl Fn(SourceId)
                 let says_so = |text: &str| has_any(text, &[" pin", "#pin"]) && has_any(text, PURPOSE);
                 keys.chain([&place]).find_map(|at| reason_at(file(at.source)?, *at, &says_so))
             }
+            // A claim for one pod is an error on any number of nodes.
+            "rwo-volume-blocks-surge" if diagnostic.severity < Severity::Error => {
+                let says_so = |text: &str| {
+                    has_any(text, &["single-node", "single node cluster"])
+                        && !has_any(text, &[" if ", "access", "attach", "mount", "multi", "not "])
+                };
+                file(place.source).and_then(|file| reason_at(file, place, &says_so))
+            }
             "publish-not-ready-addresses" => {
                 let says_so = |text: &str| {
                     text.replace("already", "").contains("ready")
