@@ -68,7 +68,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
     }
 }
 
-/// Help, with what keeps a probe from hiding the members of a group from one another.
+/// Help, with what keeps a probe from hiding the members of a group, or the containers of a pod, from one another.
 fn minding_members(cluster: &Cluster, container: ContainerRef<'_>, exposure: &Exposure<'_>, help: String) -> String {
     const PUBLISH: &str = "`publishNotReadyAddresses: true`";
     const AT_ONCE: &str = "; if it only answers with a majority, a cold start then needs `podManagementPolicy: Parallel`, which takes `kubectl delete --cascade=orphan` before the next apply";
@@ -80,6 +80,12 @@ fn minding_members(cluster: &Cluster, container: ContainerRef<'_>, exposure: &Ex
         format!(
             "{}, by which it finds its voters, would hide them until they are Ready: name them by a headless one with {PUBLISH}; then {help}",
             voters.title()
+        )
+    } else if let Some((other, service)) = cluster.asked_by_service(container) {
+        format!(
+            "if it reaches `{}` by {}, let it use `localhost`, or it waits for its own pod to be Ready; then {help}",
+            other.name(),
+            service.title()
         )
     } else if let Some(peers) = cluster.hides_unready_peers(container.workload) {
         format!("{help}; one that waits for other members needs {PUBLISH} on {}", peers.title())

@@ -35,7 +35,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         let enough = cluster.fewest_to_lose_one(workload);
         let set = format!("set `replicas: {enough}`");
         let help = cluster.several_advice(workload);
-        let conditional = format!("if several may run at once, {help}");
+        let conditional = format!("if several may run at once, and none keeps state in memory, {help}");
         out.push(match cluster.may_run_twice(workload).obstacle() {
             // The second pod would go with the first one.
             None if cluster.has_to_share_a_node(workload) => {

@@ -35,6 +35,25 @@ impl Cluster<'_> {
             && self.services_of(workload).next().is_none()
     }
 
+    /// Another container of its pod that a container may ask by a Service, with that Service: a database, or what one of its
+    /// variables names. It has no answer there as long as the pod is not Ready.
+    pub fn asked_by_service<'c>(&'c self, container: ContainerRef<'c>) -> Option<(ContainerRef<'c>, Of<'c, Service>)> {
+        let workload = container.workload;
+        let store = self.store_of(workload).map(|store| store.container.index);
+        let is_named = |service: Of<'_, Service>| {
+            let mut texts = self.written_variables(container).into_iter().filter_map(|variable| variable.text);
+            texts.any(|text| text.split(['/', '@', ':', '.', '=', ',', ' ']).any(|host| host == service.object.name()))
+        };
+        self.containers(workload).filter(|other| other.index != container.index).find_map(|other| {
+            let mut services = self.services_of(workload).filter(|it| it.publishes_not_ready().is_none());
+            let is_asked = |it: &Of<'_, Service>| {
+                self.is_target(other, *it)
+                    && (store == Some(other.index) || !self.is_target(container, *it) && is_named(*it))
+            };
+            Some((other, services.find(is_asked)?))
+        })
+    }
+
     /// How to find out whether a container answers a Service's requests, in one step.
     pub fn readiness_advice(&self, container: ContainerRef<'_>, service: Of<'_, Service>) -> String {
         // The kubelet asks at the pod's address.
