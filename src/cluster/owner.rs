@@ -48,6 +48,7 @@ pub(super) struct Owner {
     pub(super) mesh: Option<MeshDefault>,
     /// The versions of what it installs.
     pub(super) installed: Installed,
+    /// Which of the projects mostly have objects in versions of the API that are gone.
     pub(super) outdated: OutdatedProjects,
     /// What other programs are told about replicas.
     pub(super) rescalers: Arc<Vec<Rescaler>>,

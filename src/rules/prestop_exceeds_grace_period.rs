@@ -63,7 +63,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         let is_for_drain = takes == grace.duration() && cluster.hook_begins_drain(container);
         let is_meant =
             takes == Duration::MAX && grace.seconds >= 3600 || is_for_drain || cluster.outlives_its_client(container);
-        if is_meant || cluster.is_never_told(container) {
+        if is_meant || cluster.serves_through_grace(container) {
             finding = finding.severity(Severity::Info);
         }
         finding.timeline = cluster.timeline(container);

@@ -10,15 +10,17 @@ use super::packed;
 
 const SCHEMA: &str = "values.schema.json";
 
+/// How much of one is read.
+const LONGEST: u64 = 16 * 1024 * 1024;
+
 /// Whether a chart has such a one, or a chart in it, packed or not, down to so many `levels`.
 pub(super) fn refer_outside(chart: &Path, levels: usize) -> bool {
     let Some(levels) = levels.checked_sub(1) else { return true };
     let mut inner = std::fs::read_dir(chart.join("charts")).into_iter().flatten().flatten().map(|entry| entry.path());
     File::open(chart.join(SCHEMA)).is_ok_and(refers_outside)
-        || inner.any(|path| match File::open(&path) {
-            _ if path.is_dir() => refer_outside(&path, levels),
-            Ok(mut file) => is_packed(&path) && in_archive(&mut file, levels).unwrap_or(true),
-            Err(_) => false,
+        || inner.any(|path| {
+            let in_packed = || File::open(&path).and_then(|mut file| in_archive(&mut file, levels)).unwrap_or(true);
+            if path.is_dir() { refer_outside(&path, levels) } else { is_packed(&path) && in_packed() }
         })
 }
 
@@ -39,9 +41,9 @@ fn in_archive(archive: &mut dyn Read, levels: usize) -> io::Result<bool> {
 }
 
 /// What cannot be read here may mean something to Helm.
-fn refers_outside(mut schema: impl Read) -> bool {
+fn refers_outside(schema: impl Read) -> bool {
     let mut text = Vec::new();
-    schema.read_to_end(&mut text).is_err()
+    schema.take(LONGEST).read_to_end(&mut text).is_err()
         || !text.is_empty() && !serde_json::from_slice(&text).is_ok_and(|schema| is_closed(&schema))
 }
 

@@ -303,8 +303,8 @@ impl Cluster<'_> {
             && self.is_exposed(process.container)
     }
 
-    /// The same for a container, if that is at least twice as long as new requests come: it does not matter when its hook ends.
-    pub fn is_never_told(&self, container: ContainerRef<'_>) -> bool {
+    /// The same for a container whose grace period is at least twice the delay that it needs: its hook may end at any time.
+    pub fn serves_through_grace(&self, container: ContainerRef<'_>) -> bool {
         let enough = self.due_delay(container).saturating_mul(2);
         self.process_of(container).is_some_and(|it| self.serves_behind_shell(&it))
             && self.grace_of(container.workload).is_some_and(|grace| grace.seconds >= enough)

@@ -59,11 +59,7 @@ pub(super) fn settle<'f>(diagnostics: &mut [Diagnostic], file: impl Fn(SourceId)
             }
             // A claim for one pod is an error on any number of nodes.
             "rwo-volume-blocks-surge" if diagnostic.severity < Severity::Error => {
-                let says_so = |text: &str| {
-                    has_any(text, &["single-node", "single node cluster"])
-                        && !has_any(text, &[" if ", "access", "attach", "mount", "multi", "not "])
-                };
-                file(place.source).and_then(|file| reason_at(file, place, &says_so))
+                file(place.source).and_then(|file| reason_at(file, place, &has_one_node))
             }
             "publish-not-ready-addresses" => {
                 let says_so = |text: &str| {
@@ -145,6 +141,12 @@ fn accepts_gap(text: &str) -> bool {
         "zero-downtime",
     ];
     has_any(text, &["because", "not ", "n't", "no zero", "trade"]) || !has_any(text, TEACHING) && !has_any(text, HOPING)
+}
+
+/// Whether a sentence of a comment says that the cluster has one node, and not what `ReadWriteOnce` means.
+fn has_one_node(text: &str) -> bool {
+    const OTHERWISE: &[&str] = &[" if ", "access", "attach", "mount", "multi", "not "];
+    text.split(". ").any(|it| has_any(it, &["single-node", "single node cluster"]) && !has_any(it, OTHERWISE))
 }
 
 /// Whether a comment says why something has `Recreate`.
