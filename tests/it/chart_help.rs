@@ -364,6 +364,19 @@ fn no_hook_is_written_that_other_values_do_not_go_with() {
 }
 
 #[test]
+fn a_hook_is_written_once_where_environments_end_a_container_with_other_lines() {
+    let by_branch = "{{- if .Values.tls }}\nargs: [--tls]\n{{- else }}\nargs: [--plain]\n{{- end }}";
+    for end in ["{{- if .Values.tls }}\nargs: [--tls]\n{{- end }}", by_branch] {
+        let Some((chart, write)) = begin_chart("") else { return };
+        write("values.yaml", "tls: false\n");
+        write("values-prod.yaml", "tls: true\n");
+        write("templates/web.yaml", &web_with(end));
+        let diff = diff(chart.path(), "missing-prestop-delay");
+        assert_eq!(diff.matches("lifecycle:").count(), 1, "{end}\n{diff}");
+    }
+}
+
+#[test]
 fn no_hook_outlasts_a_sidecar_that_other_values_add() {
     let proxy = "others: [{name: sql, image: 'cloud-sql-proxy:2', lifecycle: {preStop: {sleep: {seconds: 5}}}}]\n";
     let others = "\n      {{- range .Values.others }}\n      - {{ toJson . }}\n      {{- end }}\n---";

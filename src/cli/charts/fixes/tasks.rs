@@ -15,6 +15,41 @@ use crate::source::{Role, Source, SourceId, Sources};
 /// A field to change: the number of its finding, the change, and the edits of the rendering.
 type Wanted = (usize, Change, Vec<Edit>);
 
+/// Edits of files, and whether somebody should look at them.
+type Way = (Vec<Edit>, Applicability);
+
+/// What one rendering proposes for a field.
+struct Proposal {
+    /// The numbers of the rendering and of the finding.
+    run: usize,
+    finding: usize,
+    wants: Vec<Difference>,
+    by_values: Vec<Way>,
+    in_template: Option<Way>,
+}
+
+impl Proposal {
+    /// Its ways, the best first. With other values a template may offer another line to write the same field at, and then one
+    /// of these mostly does for all: the field would be there twice with both, unless they are in different branches.
+    fn ways(&self, all: &[Proposal]) -> Vec<Way> {
+        /// Each of them costs an attempt.
+        const MOST: usize = 3;
+        let is_alike = |other: &&Proposal| {
+            (other.finding, other.wants.len()) == (self.finding, self.wants.len())
+                && other.wants.iter().zip(&self.wants).all(|(one, own)| one.is_like(own))
+        };
+        let mut lines: Vec<&Way> = Vec::new();
+        for way in all.iter().filter(is_alike).filter_map(|it| it.in_template.as_ref()) {
+            if self.in_template.is_some() && !lines.contains(&way) {
+                lines.push(way);
+            }
+        }
+        let together = || (lines.iter().flat_map(|(edits, _)| edits.clone()).collect(), Applicability::Safe);
+        let single = lines.iter().take(MOST).copied();
+        self.by_values.iter().chain(single).cloned().chain((lines.len() > 1).then(together)).collect()
+    }
+}
+
 /// What a finding needs: steps by their numbers.
 pub(super) struct Task {
     pub(super) title: String,
@@ -25,7 +60,7 @@ pub(super) struct Task {
 /// A field to change, which several findings may be about.
 pub(super) struct Step {
     /// Edits of files that may do it, the best first.
-    pub(super) ways: Vec<(Vec<Edit>, Applicability)>,
+    pub(super) ways: Vec<Way>,
     /// The one that is tried.
     pub(super) way: usize,
     /// What shall differ, by the number of the rendering.
@@ -34,7 +69,7 @@ pub(super) struct Step {
 
 impl Step {
     /// The edits that are tried now.
-    pub(super) fn now(&self) -> Option<&(Vec<Edit>, Applicability)> {
+    pub(super) fn now(&self) -> Option<&Way> {
         self.ways.get(self.way)
     }
 }
@@ -74,37 +109,44 @@ impl Workshop<'_> {
             let text = rendering.map_or("", |rendering| rendering.text.as_str());
             let wishes: Vec<Wish<'_>> = fields.iter().map(|(_, change, edits)| Wish { change, edits }).collect();
             let ways = self.run(*run, &self.plan.texts).map(|run| run.ways(text, &wishes)).unwrap_or_default();
-            let edits =
-                ways.into_iter().map(|ways| ways.into_iter().filter_map(|way| self.edits(way)).collect::<Vec<_>>());
-            let wants = wishes.iter().map(|wish| wants(text, wish)).collect::<Vec<_>>();
-            (*run, edits.zip(wants).collect::<Vec<_>>())
+            let propose = |((ways, wish), (finding, ..)): ((Vec<Remedy>, &Wish<'_>), &Wanted)| {
+                let (by_values, in_template): (Vec<_>, Vec<_>) =
+                    ways.into_iter().partition(|way| matches!(way, Remedy::Values(_)));
+                Proposal {
+                    run: *run,
+                    finding: *finding,
+                    wants: wants(text, wish),
+                    by_values: by_values.into_iter().filter_map(|way| self.edits(way)).collect(),
+                    in_template: in_template.into_iter().find_map(|way| self.edits(way)),
+                }
+            };
+            ways.into_iter().zip(&wishes).zip(fields).map(propose).collect::<Vec<_>>()
         };
-        let found: Vec<(usize, Vec<_>)> = wanted.par_iter().map(find).collect();
-        for (run, ways) in found {
-            for ((number, ..), (ways, wants)) in wanted.get(&run).into_iter().flatten().zip(ways) {
-                let Some(place) = tasks.get_mut(*number) else { continue };
-                if ways.is_empty() || wants.is_empty() {
-                    *place = None;
-                }
-                let Some(task) = place else { continue };
-                let known = steps.iter().position(|step| step.ways == ways);
-                let step = known.unwrap_or_else(|| {
-                    steps.push(Step { ways, way: 0, wants: Vec::new() });
-                    steps.len() - 1
-                });
-                if let Some(step) = steps.get_mut(step) {
-                    step.wants.push((run, wants));
-                }
-                if !task.steps.contains(&step) {
-                    task.steps.push(step);
-                }
+        let proposals: Vec<Proposal> = wanted.par_iter().flat_map_iter(find).collect();
+        for proposal in &proposals {
+            let Some(place) = tasks.get_mut(proposal.finding) else { continue };
+            let ways = proposal.ways(&proposals);
+            if ways.is_empty() || proposal.wants.is_empty() {
+                *place = None;
+            }
+            let Some(task) = place else { continue };
+            let known = steps.iter().position(|step| step.ways == ways);
+            let step = known.unwrap_or_else(|| {
+                steps.push(Step { ways, way: 0, wants: Vec::new() });
+                steps.len() - 1
+            });
+            if let Some(step) = steps.get_mut(step) {
+                step.wants.push((proposal.run, proposal.wants.clone()));
+            }
+            if !task.steps.contains(&step) {
+                task.steps.push(step);
             }
         }
         tasks
     }
 
-    /// The edits of files for a way, if it may be gone; and whether somebody should look at them.
-    fn edits(&self, way: Remedy) -> Option<(Vec<Edit>, Applicability)> {
+    /// The edits of files for a way, if it may be gone.
+    fn edits(&self, way: Remedy) -> Option<Way> {
         let changes = match way {
             Remedy::Values(changes) => changes,
             Remedy::Template(edits) => {
