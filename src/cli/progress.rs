@@ -28,6 +28,7 @@ pub(super) enum Stage {
     Building,
     Rules,
     Built,
+    Proving,
 }
 
 #[derive(Default)]
@@ -103,7 +104,15 @@ fn draw_until(stopped: &Receiver<()>, counts: &Counts) {
 
 impl Counts {
     fn text(&self) -> String {
-        let stages = [Stage::Looking, Stage::Reading, Stage::Rendering, Stage::Building, Stage::Rules, Stage::Built];
+        let stages = [
+            Stage::Looking,
+            Stage::Reading,
+            Stage::Rendering,
+            Stage::Building,
+            Stage::Rules,
+            Stage::Built,
+            Stage::Proving,
+        ];
         let stage = self.stage.load(Ordering::Relaxed);
         let (done, all) = (self.done.load(Ordering::Relaxed), self.all.load(Ordering::Relaxed));
         let stage = stages.into_iter().find(|known| *known as usize == stage).unwrap_or(Stage::Looking);
@@ -114,6 +123,7 @@ impl Counts {
             Stage::Building => "building kustomizations".to_owned(),
             Stage::Rules => format!("checked {done} of {all} rules"),
             Stage::Built => format!("checked {done} of {all} overlays and charts"),
+            Stage::Proving => "rendering charts with their fixes".to_owned(),
         }
     }
 }
