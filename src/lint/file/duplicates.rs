@@ -1,7 +1,7 @@
 //! Keys that are written twice.
 
 use std::cell::LazyCell;
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
 use super::line_of;
@@ -40,6 +40,7 @@ pub(in crate::lint) fn problems(tree: &Tree<'_>, read_as: ReadAs) -> Vec<Problem
     let begins = second_object(text, duplicates).map(|duplicate| duplicate.key.as_str());
     let mut slips = BTreeSet::new();
     let are_copies = LazyCell::new(|| has_only_copies(tree));
+    let of_lists = LazyCell::new(|| values_of_lists(tree));
     let mut item: Option<Range<Span>> = None;
     let mut problem = |duplicate: &Duplicate| {
         if let Some(slip) = indented_too_far(text, duplicate) {
@@ -61,7 +62,7 @@ pub(in crate::lint) fn problems(tree: &Tree<'_>, read_as: ReadAs) -> Vec<Problem
             None if tree.repeats_own_annotations(duplicate) && read_as == ReadAs::Manifest => {
                 Problem { help: Some(BOTH_ANNOTATIONS.to_owned()), ..duplicate_key(duplicate) }
             }
-            None => lost_value(duplicate, values),
+            None => lost_value(duplicate, values, of_lists.get(&duplicate.first).map_or(&[], Vec::as_slice)),
         };
         let in_kustomization = read_as == ReadAs::Kustomization;
         let help = if in_kustomization { Some(keep_all(duplicate, values, problem.kind)) } else { problem.help };
@@ -319,11 +320,11 @@ fn keep_all(duplicate: &Duplicate, values: [Node<'_>; 2], kind: ProblemKind) -> 
 }
 
 /// A value that is lost with the first key, and has a place beside the last one if both are lists.
-fn lost_value(duplicate: &Duplicate, values: [Node<'_>; 2]) -> Problem {
+fn lost_value(duplicate: &Duplicate, values: [Node<'_>; 2], of_list: &[Node<'_>]) -> Problem {
     let problem = duplicate_key(duplicate);
     let are_many = values.iter().all(|value| matches!(value.value(), Value::Mapping | Value::Sequence));
     let merged = || format!("keep one `{}`, with what is needed of both; {LOSS}", duplicate.key);
-    let help = both_in_one(&duplicate.key, values).or_else(|| are_many.then(merged)).or_else(|| problem.help.clone());
+    let help = all_in_one(&duplicate.key, of_list).or_else(|| are_many.then(merged)).or_else(|| problem.help.clone());
     Problem { help, ..problem }
 }
 
@@ -351,14 +352,29 @@ pub(in crate::lint) fn is_merged(problem: &Problem) -> bool {
 /// What becomes of two values of a key.
 pub(in crate::lint) const LOSS: &str = "kubectl silently takes the last, kustomize refuses both";
 
-/// What to write where both values have a place in one.
-fn both_in_one(key: &str, values: [Node<'_>; 2]) -> Option<String> {
-    let [Value::Str(first), Value::Str(last)] = values.map(Node::value) else { return None };
-    if !LISTS.contains(&key) || first.contains('\n') || last.contains('\n') {
+/// All values of such annotations that are written more than once, by the place of the first.
+fn values_of_lists<'t>(tree: &'t Tree<'_>) -> BTreeMap<Span, Vec<Node<'t>>> {
+    let mut lists: BTreeMap<Span, Vec<Node<'t>>> = BTreeMap::new();
+    for duplicate in tree.duplicates().iter().filter(|it| LISTS.contains(&it.key.as_str())) {
+        let [before, value] = tree.values_of(duplicate);
+        lists.entry(duplicate.first).or_insert_with(|| vec![before]).push(value);
+    }
+    lists
+}
+
+/// What to write where all values have a place in one.
+fn all_in_one(key: &str, values: &[Node<'_>]) -> Option<String> {
+    const MOST: usize = 12;
+    if !(2..=MOST).contains(&values.len()) {
         return None;
     }
+    let lines = values.iter().map(|it| match it.value() {
+        Value::Str(line) if !line.contains('\n') => Some(line),
+        _ => None,
+    });
+    let lines: Vec<&str> = lines.collect::<Option<_>>()?;
     let mut items: Vec<&str> = Vec::new();
-    for item in first.split(',').chain(last.split(',')).map(str::trim).filter(|item| !item.is_empty()) {
+    for item in lines.iter().flat_map(|line| line.split(',')).map(str::trim).filter(|item| !item.is_empty()) {
         if !items.contains(&item) {
             // Two values of one setting.
             if items.iter().any(|known| known.split('=').next() == item.split('=').next()) {
@@ -367,7 +383,8 @@ fn both_in_one(key: &str, values: [Node<'_>; 2]) -> Option<String> {
             items.push(item);
         }
     }
-    Some(format!("write both in one value, `{key}: {}`; {LOSS}", items.join(",")))
+    let all = if lines.len() == 2 { "both" } else { "all" };
+    Some(format!("write {all} in one value, `{key}: {}`; {LOSS}", items.join(",")))
 }
 
 /// What is lost with the last key of a patch.
