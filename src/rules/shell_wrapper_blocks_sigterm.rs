@@ -56,7 +56,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
             .severity(Severity::Info),
         };
         let advice = advice(&process, blocked);
-        let is_mild = cluster.serves_behind_shell(&process) || blocked == Blocked::BetweenRuns;
+        let is_mild = cluster.serves_behind_shell(&process, blocked) || blocked == Blocked::BetweenRuns;
         let finding = if is_mild { finding.severity(Severity::Info) } else { finding };
         let (finding, advice) = match process.starter {
             Some(Starter { path, line, called_as, .. }) => {

@@ -296,17 +296,16 @@ impl Cluster<'_> {
         self.process_of(container).and_then(|it| self.blocks_stop_signal(&it)) == Some(Blocked::Always)
     }
 
-    /// Whether a server behind such a shell goes on serving until it is killed, long after its last new request came.
-    pub fn serves_behind_shell(&self, process: &Process<'_>) -> bool {
-        self.blocks_stop_signal(process) == Some(Blocked::Always)
-            && process.entry.init.is_none()
-            && self.is_exposed(process.container)
+    /// Whether a server that is `blocked` in this way goes on serving until it is killed, long after its last new request came.
+    pub fn serves_behind_shell(&self, process: &Process<'_>, blocked: Blocked) -> bool {
+        blocked == Blocked::Always && process.entry.init.is_none() && self.is_exposed(process.container)
     }
 
     /// The same for a container whose grace period is at least twice the delay that it needs: its hook may end at any time.
     pub fn serves_through_grace(&self, container: ContainerRef<'_>) -> bool {
         let enough = self.due_delay(container).saturating_mul(2);
-        self.process_of(container).is_some_and(|it| self.serves_behind_shell(&it))
+        let serves = |it| self.blocks_stop_signal(&it).is_some_and(|blocked| self.serves_behind_shell(&it, blocked));
+        self.process_of(container).is_some_and(serves)
             && self.grace_of(container.workload).is_some_and(|grace| grace.seconds >= enough)
     }
 

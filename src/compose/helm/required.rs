@@ -1,5 +1,7 @@
 //! Templates that demand a value which only an installation has, such as the tag of an image or a host.
 
+use std::ops::Range;
+
 use super::amended::tells;
 use super::expression::values_in;
 use super::template::{Kind, pieces};
@@ -24,9 +26,8 @@ pub fn with_placeholders(template: &str, templates: &[String]) -> Option<String>
         let is_free = ![line, before, behind].into_iter().any(decides)
             && values_in(behind).chain(values_in(before)).next().is_some_and(|key| is_always_required(key, templates));
         let call = piece.text.start + before.len()..piece.text.end - behind.len();
-        let (length, instead) = (call.len(), format!("default \"{}\"", placeholder(message)));
-        if is_call && is_free && !message.ends_with('\\') && instead.len() <= length {
-            changed.replace_range(call, &format!("{instead:length$}"));
+        if is_call && is_free && !message.ends_with('\\') {
+            overwrite(&mut changed, call, &format!("default \"{}\"", placeholder(message)));
         }
     }
     (changed != template).then_some(changed)
@@ -42,8 +43,7 @@ pub fn with_any_image(template: &str) -> Option<String> {
         let before = before.strip_suffix('$').unwrap_or(before);
         if let Some(part) = part.filter(|_| before.ends_with([' ', '(', '{', '|'])) {
             let read = before.len()..at + IMAGE.len() + part.len();
-            let (length, instead) = (read.len(), format!("\"{}\"", placeholder(part)));
-            changed.replace_range(read, &format!("{instead:length$}"));
+            overwrite(&mut changed, read, &format!("\"{}\"", placeholder(part)));
         }
     }
     (changed != template).then_some(changed)
@@ -53,6 +53,14 @@ pub fn with_any_image(template: &str) -> Option<String> {
 pub fn lacks_image(said: &str) -> bool {
     let read = said.split_once(">: nil pointer evaluating").and_then(|(before, _)| before.rsplit_once(IMAGE));
     read.is_some_and(|(_, part)| part.chars().all(char::is_alphabetic))
+}
+
+/// Writes over a part of a text if there is room, so that all behind it stays at its place.
+fn overwrite(text: &mut String, part: Range<usize>, instead: &str) {
+    let length = part.len();
+    if instead.len() <= length {
+        text.replace_range(part, &format!("{instead:length$}"));
+    }
 }
 
 fn is_always_required(key: &str, templates: &[String]) -> bool {
