@@ -181,8 +181,8 @@ pub struct Cluster<'o> {
     lacks: OnceLock<numbers::quota::Lacks>,
     /// The workloads for whose updates a quota in another folder has no room.
     outgrowing: OnceLock<foldhash::HashSet<u32>>,
-    /// The folders with an object in a version of the API that is gone.
-    outdated_folders: OnceLock<foldhash::HashSet<String>>,
+    /// The folders with an object in a version of the API that is gone, and the projects in which they have one.
+    outdated_folders: OnceLock<HashMap<String, BTreeSet<String>>>,
     /// The kustomizations.
     kustomizations: OnceLock<ByFolder>,
     /// Whether one of them writes labels into selectors.

@@ -51,6 +51,8 @@ pub struct Finding {
     pub by_hand: Option<&'static str>,
     /// The severity, where it differs from the rule's own.
     pub severity: Option<Severity>,
+    /// Why it is an info, where its rule takes it for an error.
+    pub excuse: Option<&'static str>,
     /// What it is about, so that of several rules about one cause only one speaks.
     pub subject: Subject,
     /// Another rule that is silent for its sake, and by whose name it can be kept quiet as well.
@@ -71,6 +73,7 @@ impl Finding {
             fix: None,
             by_hand: None,
             severity: None,
+            excuse: None,
             subject: Subject::Place,
             stands_for: None,
         }

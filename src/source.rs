@@ -7,6 +7,7 @@ use std::fmt;
 use std::ops::Range;
 
 use self::piece::{Lines, Piece};
+pub(crate) use self::way::{folder_of, up_from};
 pub use self::way::{resolve, way};
 
 /// The path of standard input.

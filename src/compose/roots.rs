@@ -7,6 +7,7 @@ use foldhash::fast::RandomState;
 use indexmap::IndexMap;
 
 use super::kustomize::{NamedAs, join};
+use crate::source::folder_of;
 
 /// A folder with a kustomization, and the folders and files that it names.
 #[derive(Clone, Debug, Default)]
@@ -165,15 +166,6 @@ pub fn parts_of_all<'r>(recipes: &'r Recipes, roots: impl IntoIterator<Item = &'
         }
     }
     parts
-}
-
-/// The folder of a path; empty for the top folder, unless that is the root of all paths.
-pub fn folder_of(path: &str) -> &str {
-    match memchr::memrchr(b'/', path.as_bytes()) {
-        Some(0) if path.len() > 1 => "/",
-        Some(end) => path.get(..end).unwrap_or(""),
-        None => "",
-    }
 }
 
 /// The folder that a path from the top of a repository means, for a file in this repository: the highest folder above the

@@ -40,7 +40,6 @@ use super::coverage::coverage;
 use super::file::duplicates;
 use super::worlds::appliers::{Applier, keep_written, syncs_written};
 use super::worlds::around::Surroundings;
-use super::worlds::paths::folder_of;
 use super::worlds::world::World;
 use super::worlds::{Fate, Worlds, dropped};
 use super::{File, locate};
@@ -52,7 +51,7 @@ use crate::model::{Object, Problem, ProblemKind};
 use crate::report::{Aside, Coverage, Diagnostic, Report};
 use crate::rule::Rule;
 use crate::rules::RULES;
-use crate::source::{Role, Source, SourceId, Sources, Span};
+use crate::source::{Role, Source, SourceId, Sources, Span, folder_of};
 use crate::suppress::Ignore;
 use ended::History;
 use reach::{Reach, Reported};
@@ -337,6 +336,7 @@ impl<'f> Project<'f> {
         if let Some(worlds) = self.worlds {
             unbuilt::settle(&mut diagnostics, worlds, &self.files);
         }
+        weigh::tell_excuses(&mut diagnostics);
         generated::settle(&mut diagnostics, |id| self.file(id), |id| self.fate(id) == Some(Fate::Built));
         diagnostics.iter_mut().filter_map(|it| it.finding.help.as_mut()).for_each(crate::words::end_command);
         Checked { diagnostics, silenced }

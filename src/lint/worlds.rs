@@ -33,11 +33,10 @@ use crate::finding::{Finding, Label, Severity};
 use crate::join::Join;
 use crate::model::{self, Problem, ProblemKind};
 use crate::rule::{Group, Rule};
-use crate::source::{SourceId, Sources};
+use crate::source::{SourceId, Sources, folder_of, up_from};
 use appliers::Applier;
 use around::Surroundings;
 use charts::Charts;
-use paths::{folder_of, up_from};
 use pattern::Pattern;
 use world::World;
 

@@ -1,5 +1,19 @@
 //! Ways between folders and files.
 
+/// The folder of a path; empty for the top folder, unless that is the root of all paths.
+pub(crate) fn folder_of(path: &str) -> &str {
+    match memchr::memrchr(b'/', path.as_bytes()) {
+        Some(0) if path.len() > 1 => "/",
+        Some(end) => path.get(..end).unwrap_or(""),
+        None => "",
+    }
+}
+
+/// A folder and those that it is in, from the inside.
+pub(crate) fn up_from(folder: &str) -> impl Iterator<Item = &str> {
+    std::iter::successors(Some(folder), |inner| Some(folder_of(inner)).filter(|above| above != inner))
+}
+
 /// How a file is named from a folder, both with `/` between folders: `web.yaml`, `../shop/web.yaml`. A folder ends with a
 /// `/`, and is empty when paths count from it already. Where there is no way, as to another drive, the file keeps its name.
 pub fn way(folder: &str, file: &str) -> String {

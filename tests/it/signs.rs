@@ -92,10 +92,15 @@ fn a_template_of_terraform_or_ansible_may_be_the_budget() {
     }
 }
 
-/// What is said of two pods without a delay, below a heading and beside another file.
-fn missing_delay(heading: &str, other: (&str, &str)) -> serde_json::Value {
+/// Two pods without a delay.
+fn undelayed() -> String {
     let lines = TIDE.lines().filter(|line| !line.contains("lifecycle"));
-    let tide = lines.collect::<Vec<_>>().join("\n").replace("replicas: 1", "replicas: 2").replace("'true'", "'false'");
+    lines.collect::<Vec<_>>().join("\n").replace("replicas: 1", "replicas: 2").replace("'true'", "'false'")
+}
+
+/// What is said of these, below a heading and beside another file.
+fn missing_delay(heading: &str, other: (&str, &str)) -> serde_json::Value {
+    let tide = undelayed();
     first_finding("missing-prestop-delay", &[("k8s/web/tide.yaml", &format!("{heading}\n{tide}\n")), other])
 }
 
@@ -122,6 +127,39 @@ fn the_cluster_of_an_old_ingress_above_may_know_no_sleep() {
         [("k8s/in.yaml", ingress, "unsafe"), ("other/in.yaml", ingress, "safe"), ("other/in.yaml", &three, "unsafe")]
     {
         assert_eq!(missing_delay("", (path, text))["fix"]["applicability"], applicability, "{path}: {text}");
+    }
+}
+
+#[test]
+fn an_old_ingress_tells_nothing_of_another_project() {
+    let ingress = "apiVersion: networking.k8s.io/v1beta1\nkind: Ingress\nmetadata: {name: ebb}\nspec: {}\n";
+    let three = ["ebb", "flow", "surf"].map(|name| ingress.replace("ebb", name)).join("---\n");
+    let tide = undelayed();
+    let files = [
+        ("shop/.git/HEAD", ""),
+        ("shop/k8s/in.yaml", &three),
+        ("shop/k8s/tide.yaml", &tide),
+        ("shop2/.git/HEAD", ""),
+        ("shop2/k8s/tide.yaml", &tide),
+    ];
+    let (_, out, _) = run(&project(&files), &["--diff", "--select", "missing-prestop-delay", "shop", "shop2"]);
+    assert!(out.contains("shop2/k8s/tide.yaml") && !out.contains("shop/k8s/tide.yaml"), "{out}");
+}
+
+#[test]
+fn an_error_that_is_an_info_says_why() {
+    let budget = "---\napiVersion: policy/v1\nkind: PodDisruptionBudget\nmetadata: {name: tide}\n\
+                  spec: {minAvailable: 1, selector: {matchLabels: {app: tide}}}\n";
+    for (path, image, excuse) in [
+        ("k8s/tide.yaml", "registry.example.com", None),
+        ("archive/tide.yaml", "registry.example.com", Some("nothing seems to apply this")),
+        ("k8s/tide.yaml", "ghcr.io/your-org", Some("the image is still to be filled in")),
+        ("k8s/tide.yaml", "localhost:5000", Some("this seems to run on somebody's own machine")),
+    ] {
+        let text = TIDE.replace("registry.example.com", image) + budget;
+        let finding = first_finding("pdb-blocks-eviction", &[(path, &text)]);
+        let said = finding["message"].as_str().unwrap().split_once("; no error, as ").map(|(_, why)| why);
+        assert_eq!((said, finding["severity"] == "info"), (excuse, excuse.is_some()), "{finding}");
     }
 }
 

@@ -1,43 +1,64 @@
 //! Objects in a version of the API that is gone: where nobody names the version of Kubernetes, their cluster may be that old.
 
-use std::path::Path;
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use foldhash::{HashMap, HashSet};
+use foldhash::HashMap;
 
-use crate::cluster::{Cluster, Purpose, Unserved};
+use crate::cluster::{Cluster, Of, Purpose, Unserved};
 use crate::model::{Object, served};
-use crate::source::Source;
+use crate::policy::Version;
+use crate::source::{Source, up_from};
 
-/// The top folders of projects that have several objects more in such versions than in their successors.
+/// By the top folders of projects, how many objects more they have in such versions than in their successors.
 #[derive(Clone, Default)]
-pub(in crate::cluster) struct OutdatedProjects(Arc<Vec<String>>);
+pub(in crate::cluster) struct OutdatedProjects(Arc<HashMap<String, i64>>);
 
 impl OutdatedProjects {
+    /// What is built is no project: it takes over what is known of the files that it was built from.
     pub(in crate::cluster) fn of<'f>(files: impl Iterator<Item = (&'f Source, &'f [Object])>) -> Self {
-        /// One or two may have been forgotten.
-        const SEVERAL: i64 = 3;
         let mut leads: HashMap<&str, i64> = HashMap::default();
-        for (source, objects) in files {
+        for (source, objects) in files.filter(|(source, objects)| !source.is_built && !objects.is_empty()) {
             let lead: i64 = objects.iter().filter_map(is_outdated).map(|it| if it { 1 } else { -1 }).sum();
-            if lead != 0 && Purpose::of(source) <= Purpose::Trial {
-                *leads.entry(source.top()).or_default() += lead;
-            }
+            let counts = lead != 0 && Purpose::of(source) <= Purpose::Trial;
+            *leads.entry(source.top()).or_default() += if counts { lead } else { 0 };
         }
-        Self(Arc::new(leads.into_iter().filter(|(_, lead)| *lead >= SEVERAL).map(|(top, _)| top.to_owned()).collect()))
+        Self(Arc::new(leads.into_iter().map(|(top, lead)| (top.to_owned(), lead)).collect()))
+    }
+
+    /// The innermost project around a file, with its number.
+    fn around(&self, location: &str) -> Option<(&str, i64)> {
+        let mut folders = up_from(location).chain([""]);
+        folders.find_map(|it| self.0.get_key_value(it)).map(|(top, lead)| (top.as_str(), *lead))
     }
 }
 
 impl Cluster<'_> {
+    /// The objects in such a version, and since when it is gone.
+    pub(crate) fn removed(&self) -> impl Iterator<Item = (Of<'_, Object>, Version)> {
+        self.unserved().filter_map(|(it, why)| match why {
+            Unserved::Removed(since, _) => Some((it, since)),
+            _ => None,
+        })
+    }
+
     /// Whether an object lies in or below a folder with such a one, or in a project that mostly has such.
     pub(super) fn is_among_outdated(&self, object: &Object) -> bool {
-        let folders = self.outdated_folders.get_or_init(|| {
-            let removed = self.unserved().filter(|(_, why)| matches!(why, Unserved::Removed(..)));
-            removed.map(|(it, _)| self.purposes.folder(it.object.span).to_owned()).collect::<HashSet<_>>()
+        /// One or two may have been forgotten.
+        const SEVERAL: i64 = 3;
+        let project = |object| self.owner.outdated.around(self.location_of(object).unwrap_or("")).unwrap_or(("", 0));
+        let tops_by_folder = self.outdated_folders.get_or_init(|| {
+            let mut tops: HashMap<String, BTreeSet<String>> = HashMap::default();
+            for (it, _) in self.removed() {
+                tops.entry(self.purposes.folder(it.object.span).to_owned())
+                    .or_default()
+                    .insert(project(it.object).0.to_owned());
+            }
+            tops
         });
-        let is_in = |top: &String| self.location_of(object).is_none_or(|location| location.starts_with(top));
-        let mut upwards = Path::new(self.purposes.folder(object.span)).ancestors().filter_map(Path::to_str);
-        self.owner.outdated.0.iter().any(is_in) || upwards.any(|it| folders.contains(it))
+        let (top, lead) = project(object);
+        let mut upwards = up_from(self.purposes.folder(object.span)).filter_map(|it| tops_by_folder.get(it));
+        lead >= SEVERAL || upwards.any(|tops| tops.contains(top))
     }
 }
 

@@ -8,11 +8,10 @@ use foldhash::HashMap;
 
 use crate::cluster::{Reliance, WorkloadRef, is_for_users, may_run_the_same, speaks_for};
 use crate::join::in_turn;
-use crate::lint::worlds::paths::folder_of;
 use crate::lint::worlds::world::World;
 use crate::lint::{File, Project, locate};
 use crate::model::{Body, Object};
-use crate::source::Span;
+use crate::source::{Span, folder_of};
 
 /// The kind and name of a workload, as its file has them: overlays add prefixes.
 type Key<'p> = (&'p str, &'p str);

@@ -3,8 +3,7 @@
 use crate::cluster::Repositories;
 use crate::compose::helm::{Call, VARIABLE, counts_pods, is_recipe};
 use crate::lint::File;
-use crate::lint::worlds::paths::folder_of;
-use crate::source::{Source, SourceId, to_u32};
+use crate::source::{Source, SourceId, folder_of, to_u32};
 use crate::yaml;
 
 /// The keys of a chart's values by which somebody gets rid of a finding about its only pod.

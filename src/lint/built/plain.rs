@@ -9,10 +9,10 @@ use super::fellows::{MOST, assumed_by};
 use crate::cluster::{Absent, Cluster, Purpose, are_other_places, is_kustomization, is_patch};
 use crate::lint::project::Found;
 use crate::lint::worlds::is_below;
-use crate::lint::worlds::paths::folder_of;
 use crate::lint::worlds::world::World;
 use crate::lint::{File, Project};
 use crate::model::{Body, Object};
+use crate::source::folder_of;
 
 /// Those files.
 pub(super) struct Plain<'f> {

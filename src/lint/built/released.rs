@@ -9,12 +9,12 @@ use super::ASK_FOR_BUDGET;
 use crate::cluster::{Absent, Cluster};
 use crate::finding::Subject;
 use crate::lint::project::Found;
-use crate::lint::worlds::paths::folder_of;
 use crate::lint::worlds::world::World;
 use crate::lint::worlds::{Fate, Worlds};
 use crate::lint::{File, Project};
 use crate::model::{Body, Object};
 use crate::rule::Group;
+use crate::source::folder_of;
 
 impl Project<'_> {
     /// Whether what a finding in a release takes for absent is beside that.

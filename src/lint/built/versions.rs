@@ -4,9 +4,8 @@ use super::carry::Carrier;
 use crate::cluster::is_kustomization;
 use crate::finding::{Finding, Severity};
 use crate::lint::locate;
-use crate::lint::worlds::paths::folder_of;
 use crate::model::Body;
-use crate::source::Span;
+use crate::source::{Span, folder_of};
 
 /// Rules about labels in selectors that change with a release.
 const OF_VERSIONS: &[&str] = &["selector-volatile-label", "service-selects-version"];

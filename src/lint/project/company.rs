@@ -6,10 +6,9 @@ use foldhash::HashSet;
 
 use crate::compose::helm::is_recipe;
 use crate::finding::Finding;
-use crate::lint::worlds::paths::folder_of;
 use crate::lint::worlds::world::World;
 use crate::lint::worlds::{Worlds, is_below};
-use crate::source::{Source, SourceId, Sources};
+use crate::source::{Source, SourceId, Sources, folder_of};
 
 /// With how many files in other folders a file counts.
 const MOST: usize = 200;

@@ -13,11 +13,10 @@ use crate::config::Date;
 use crate::finding::Severity;
 use crate::lint::File;
 use crate::lint::worlds::Worlds;
-use crate::lint::worlds::paths::folder_of;
 use crate::model::served;
 use crate::report::Diagnostic;
 use crate::rule;
-use crate::source::{Source, SourceId, Sources};
+use crate::source::{Source, SourceId, Sources, folder_of};
 
 /// What somebody wants to know about the history of some files.
 pub struct Question<'q> {

@@ -10,10 +10,9 @@ use crate::compose::kustomize::{FINDS_NOTHING, join, missing_path};
 use crate::finding::{Finding, Severity};
 use crate::lint::File;
 use crate::lint::file::classify::CUT_OUT;
-use crate::lint::worlds::paths::folder_of;
 use crate::report::Diagnostic;
 use crate::rule::Group;
-use crate::source::Source;
+use crate::source::{Source, folder_of};
 
 /// Makes an info of each error in the form of a manifest that is filled in, and of all that is found in one for Podman. Only
 /// where there is something of that kind anybody looks for the program.

@@ -8,9 +8,8 @@ use crate::cluster::Repositories;
 use crate::finding::Severity;
 use crate::lint::File;
 use crate::lint::worlds::Worlds;
-use crate::lint::worlds::paths::{folder_of, up_from};
 use crate::report::Diagnostic;
-use crate::source::SourceId;
+use crate::source::{SourceId, folder_of, up_from};
 
 /// Source: argo-cd `docs/user-guide/directory.md`, "Skipping File Rendering".
 const SKIP: &str = "+argocd:skip-file-rendering";

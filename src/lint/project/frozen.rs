@@ -8,8 +8,8 @@ use crate::cluster::is_kustomization;
 use crate::finding::Severity;
 use crate::lint::File;
 use crate::lint::file::origin;
-use crate::lint::worlds::paths::folder_of;
 use crate::report::{Diagnostic, Renderer};
+use crate::source::folder_of;
 
 /// The rule about what no server of today takes, so that it cannot be what runs.
 const NOT_SERVED: &str = "kind-not-served";

@@ -2,10 +2,10 @@
 
 use crate::finding::Severity;
 use crate::lint::worlds::Worlds;
-use crate::lint::worlds::paths::folder_of;
 use crate::lint::{File, locate};
 use crate::model::Body;
 use crate::report::Diagnostic;
+use crate::source::folder_of;
 
 /// The rule about them.
 const TWICE: &str = "duplicate-key";

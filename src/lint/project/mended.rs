@@ -11,13 +11,12 @@ use crate::finding::{Label, Severity};
 use crate::join::in_turn;
 use crate::lint::locate;
 use crate::lint::worlds::delivered::{Delivered, Deliveries};
-use crate::lint::worlds::paths::folder_of;
 use crate::lint::worlds::world::World;
 use crate::model::{Object, ProblemKind};
 use crate::report::{Diagnostic, ObjectName};
 use crate::rule::{ALL, Rule};
 use crate::rules::RULES;
-use crate::source::Span;
+use crate::source::{Span, folder_of};
 
 /// The rule whose findings come from a build, and not from what it prints.
 const UNFOLLOWED: &str = "reference-not-renamed";

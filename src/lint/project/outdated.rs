@@ -5,7 +5,7 @@ use std::cell::LazyCell;
 use foldhash::{HashMap, HashSet};
 
 use super::Found;
-use crate::cluster::{Cluster, Feature, Unserved};
+use crate::cluster::{Cluster, Feature};
 use crate::finding::Finding;
 use crate::policy::Version;
 use crate::repair::Change;
@@ -17,11 +17,7 @@ const RECENT: Version = Version::new(1, 22);
 /// Says how to name an older cluster, and leaves it to a person to give a budget a version that it does not have.
 pub(super) fn settle(cluster: &Cluster, findings: &mut [Found]) {
     let gone = LazyCell::new(|| {
-        let removed = cluster.unserved().filter_map(|(object, why)| match why {
-            Unserved::Removed(since, _) => Some((object.api_version_place(), since)),
-            _ => None,
-        });
-        removed.collect::<HashMap<Span, Version>>()
+        cluster.removed().map(|(it, since)| (it.api_version_place(), since)).collect::<HashMap<Span, Version>>()
     });
     let before_policy_v1 = LazyCell::new(|| {
         let early = gone.iter().filter(|(_, since)| !Feature::PolicyV1.is_in(**since));

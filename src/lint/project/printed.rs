@@ -6,12 +6,11 @@ use std::collections::BTreeMap;
 use crate::document::Document;
 use crate::lint::File;
 use crate::lint::worlds::orders::top;
-use crate::lint::worlds::paths::folder_of;
 use crate::lint::worlds::world::World;
 use crate::lint::worlds::{Worlds, is_below};
 use crate::model::{Body, Container, Object};
 use crate::report::Diagnostic;
-use crate::source::{SourceId, Span};
+use crate::source::{SourceId, Span, folder_of};
 use crate::yaml::Node;
 
 /// So many files are more than a kustomization and one that it may have in common with others.

@@ -5,11 +5,10 @@ use crate::cluster::{Command, Repositories, names_data};
 use crate::compose::kustomize::join;
 use crate::finding::{Finding, Severity};
 use crate::lint::File;
-use crate::lint::worlds::paths::folder_of;
 use crate::repair::{Change, Repair};
 use crate::report::{Built, Diagnostic};
 use crate::rule::Group;
-use crate::source::Source;
+use crate::source::{Source, folder_of};
 
 /// What scripts do in place of a rule's fix: the rule, the words of such a command, and what it does.
 const INSTEAD: &[(&str, &[&str], &str)] = &[

@@ -7,10 +7,9 @@ use super::{Found, Group, Project, Reported};
 use crate::config::Config;
 use crate::finding::Subject;
 use crate::lint::File;
-use crate::lint::worlds::paths::folder_of;
 use crate::report::Diagnostic;
 use crate::rule::ALL;
-use crate::source::{Source, SourceId, Sources};
+use crate::source::{Source, SourceId, Sources, folder_of};
 use crate::suppress::Ignore;
 use crate::words::noted;
 

@@ -4,6 +4,7 @@ use std::borrow::Cow;
 
 use crate::cluster::{Cluster, Purpose, Reliance, WorkloadRef};
 use crate::finding::{Finding, Label, Severity};
+use crate::report::Diagnostic;
 use crate::rule::{Group, Rule};
 
 /// Lets a finding be a warning only where somebody relies on what it is about. An error is certain, whoever it hits, but
@@ -41,19 +42,15 @@ fn grade(cluster: &Cluster, rule: &Rule, finding: &mut Finding, elsewhere: Elsew
     if severity <= Severity::Info {
         return;
     }
-    let is_of_test = cluster.purpose_of_file(finding.span) >= Purpose::Aside && !is_about_us(rule);
-    let is_of_operation = OF_OPERATION.contains(&rule.group);
-    let purpose = cluster.purpose_of_file(finding.span);
-    let is_of_lesson = is_of_operation && purpose == Purpose::Lesson
-        || COSTS_DATA == rule.id && cluster.has_data_to_spare(finding.span);
-    let is_of_draft = is_of_operation && !LOSING.contains(&rule.id) && cluster.is_about_draft(finding);
-    let is_local = rule.id == BLOCKS_DRAINS && cluster.is_about_local_budget(finding)
-        || rule.group != Group::Input && cluster.is_about_local_ingress(finding);
-    let has_no_pod = WHILE_STOPPING.contains(&rule.id) && cluster.is_switched_off(finding.subject);
+    if let Some(excuse) = why_harmless(cluster, rule, finding) {
+        (finding.severity, finding.excuse) = (Some(Severity::Info), (severity == Severity::Error).then_some(excuse));
+        return;
+    }
+    let lesson = why_of_lesson(cluster, rule, finding);
     let sign = sign(cluster, rule, finding);
     let is_missed = || if rule.id == SEVERAL { sign.is_some() } else { cluster.is_missed(finding) };
     let is_told = || sign.is_none() && told(cluster, finding, elsewhere).is_some();
-    let matters = severity == Severity::Error && !is_of_lesson
+    let matters = severity == Severity::Error && lesson.is_none()
         || rule.group == Group::Input
         || LOSING.contains(&rule.id) && cluster.is_in_use(finding)
         || ON_ONE_VOLUME.contains(&rule.id) && cluster.is_about_production(finding)
@@ -66,12 +63,48 @@ fn grade(cluster: &Cluster, rule: &Rule, finding: &mut Finding, elsewhere: Elsew
     };
     let is_usual = PRECAUTIONS.contains(&rule.id)
         && (!is_forgotten && !cluster.stands_out(finding.subject) || cluster.is_as_it_came(finding));
-    if is_of_test || is_of_draft || is_local || has_no_pod || is_usual || !matters {
-        finding.severity = Some(Severity::Info);
+    if is_usual || !matters {
+        (finding.severity, finding.excuse) = (Some(Severity::Info), lesson.filter(|_| severity == Severity::Error));
         return;
     }
     if let Some(reliance) = sign {
         explain(rule, finding, &reliance);
+    }
+}
+
+/// Why a finding hits nobody, whatever speaks for its workload.
+fn why_harmless(cluster: &Cluster, rule: &Rule, finding: &Finding) -> Option<&'static str> {
+    let is_local = || {
+        rule.id == BLOCKS_DRAINS && cluster.is_about_local_budget(finding)
+            || rule.group != Group::Input && cluster.is_about_local_ingress(finding)
+    };
+    Some(match cluster.purpose_of_file(finding.span) {
+        Purpose::Test if !is_about_us(rule) => "this looks like the input of a test",
+        Purpose::Aside if !is_about_us(rule) => "nothing seems to apply this",
+        _ if OF_OPERATION.contains(&rule.group) && !LOSING.contains(&rule.id) && cluster.is_about_draft(finding) => {
+            "the image is still to be filled in"
+        }
+        _ if is_local() => "this seems to run on somebody's own machine",
+        _ if WHILE_STOPPING.contains(&rule.id) && cluster.is_switched_off(finding.subject) => "there is no pod now",
+        _ => return None,
+    })
+}
+
+/// Why even an error takes a sign that somebody relies on its workload.
+fn why_of_lesson(cluster: &Cluster, rule: &Rule, finding: &Finding) -> Option<&'static str> {
+    if OF_OPERATION.contains(&rule.group) && cluster.purpose_of_file(finding.span) == Purpose::Lesson {
+        return Some("this looks like a lesson, or a cluster on somebody's own machine");
+    }
+    (COSTS_DATA == rule.id && cluster.has_data_to_spare(finding.span)).then_some("the data seem to be those of a trial")
+}
+
+/// Lets errors that have stayed infos say why. Up to here their messages are the same in all that is built from a file, so
+/// that one finding speaks for all.
+pub(super) fn tell_excuses(diagnostics: &mut [Diagnostic]) {
+    for Diagnostic { finding, .. } in diagnostics.iter_mut().filter(|it| it.severity == Severity::Info) {
+        if let Some(excuse) = finding.excuse {
+            finding.message.push_str(&format!("; no error, as {excuse}"));
+        }
     }
 }
 

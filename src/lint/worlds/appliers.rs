@@ -7,7 +7,6 @@ use globset::{Glob, GlobMatcher};
 
 use super::leftover::begins_a_cluster;
 use super::orders::{applied_folder, delivery, top};
-use super::paths::{folder_of, up_from};
 use super::pattern::Pattern;
 use super::world::World;
 use super::{Worlds, is_below};
@@ -15,7 +14,7 @@ use crate::cluster::Purpose;
 use crate::compose::roots::{self, Recipe, Recipes};
 use crate::lint::File;
 use crate::model::{ArgoSync, Body, Kept, Object};
-use crate::source::{SourceId, Span};
+use crate::source::{SourceId, Span, folder_of, up_from};
 
 /// Who applies a folder, and what stays as it is in the cluster then.
 pub(in crate::lint) struct Applier {

@@ -12,7 +12,7 @@ use super::around::{Beyond, Calls, Once, Surroundings, beyond, is_made_elsewhere
 use super::charts::Charts;
 use super::orders::has_orders;
 use super::partners::Side;
-use super::paths::{Paths, folder_of};
+use super::paths::Paths;
 use super::pattern::Pattern;
 use super::sets::Sets;
 use super::world::{World, rendering};
@@ -23,7 +23,7 @@ use crate::compose::roots::{self, Recipe, Recipes};
 use crate::join::{Join, both, by_parts};
 use crate::lint::File;
 use crate::model::{self, Body, ProblemKind};
-use crate::source::{SourceId, Span};
+use crate::source::{SourceId, Span, folder_of};
 
 impl Worlds {
     /// Builds again what some files have changed, or everything.

@@ -5,10 +5,10 @@ use std::collections::BTreeSet;
 use foldhash::HashSet;
 
 use super::around::{Call, Calls};
-use super::paths::folder_of;
 use super::pattern::Pattern;
 use crate::cluster::is_for_users;
 use crate::compose::roots::{self, Recipes};
+use crate::source::folder_of;
 
 /// The overlays that one beside them begins with, and that are to be built by themselves, too: `staging`, of which a
 /// developer's own environment is made, and production, unless that is what several parts of production begin with.

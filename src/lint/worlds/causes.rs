@@ -7,14 +7,13 @@ use std::ops::Bound::{Included, Unbounded};
 use foldhash::HashMap;
 
 use super::is_below;
-use super::paths::folder_of;
 use crate::cluster::is_kustomization;
 use crate::compose::kustomize::{AS_PATH, FINDS_NOTHING, HAS_NO_FIELD, NO_KUSTOMIZATION, join, missing_path};
 use crate::lint::File;
 use crate::lint::file::duplicates;
 use crate::model::Problem;
 use crate::near::is_slip_of_file;
-use crate::source::SourceId;
+use crate::source::{SourceId, folder_of};
 
 /// How many problems of one file with one cause are told one by one.
 const FEW: usize = 3;

@@ -5,7 +5,7 @@ use foldhash::HashMap;
 
 use super::appliers::{Applier, is_built_for};
 use super::orders::{delivery, folders};
-use super::paths::{Paths, folder_of};
+use super::paths::Paths;
 use super::world::{World, rendering};
 use super::{Worlds, is_below};
 use crate::cluster::is_kustomization;
@@ -13,7 +13,7 @@ use crate::compose::kustomize::{Found, Kustomize, Order, join};
 use crate::lint::locate::object_at;
 use crate::lint::{File, Project};
 use crate::model::Object;
-use crate::source::{SourceId, Span};
+use crate::source::{SourceId, Span, folder_of};
 
 /// For how many orders a folder is built, at most: each build costs as much as the first.
 const MOST: usize = 20;

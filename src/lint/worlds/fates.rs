@@ -10,7 +10,6 @@ use foldhash::{HashMap, HashSet};
 use super::around::{Call, Calls};
 use super::called::Called;
 use super::leftover::{Told, has_sets, is_base};
-use super::paths::folder_of;
 use super::world::World;
 use super::{Fate, Worlds, causes, is_below, is_written_twice, orders};
 use crate::cluster::is_kustomization;
@@ -22,7 +21,7 @@ use crate::join::{Join, both};
 use crate::lint::File;
 use crate::lint::file::duplicates;
 use crate::model::{Object, Problem, ProblemKind};
-use crate::source::{SourceId, Span, to_u32};
+use crate::source::{SourceId, Span, folder_of, to_u32};
 
 /// Where Kubebuilder puts samples. It names them in each README that it writes.
 const SAMPLES: &str = "config/samples";

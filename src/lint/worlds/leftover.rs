@@ -9,12 +9,12 @@ use super::around::{Call, Calls};
 use super::called::Called;
 use super::is_below;
 use super::orders::is_of_examples;
-use super::paths::{folder_of, up_from};
 use super::pattern::Pattern;
 use super::sets::is_open_set;
 use crate::cluster::is_for_users;
 use crate::compose::roots::{self, Recipe, Recipes, Roots};
 use crate::lint::File;
+use crate::source::{folder_of, up_from};
 
 /// How many folders beside one have to be applied before it is left over rather than new.
 const SEVERAL: usize = 3;

@@ -5,14 +5,13 @@ use std::collections::BTreeSet;
 use foldhash::{HashMap, HashSet};
 
 use super::is_below;
-use super::paths::{folder_of, up_from};
 use super::world::World;
 use crate::cluster::{Purpose, is_to_fill_in};
 use crate::compose::kustomize::{Order, join};
 use crate::compose::roots::{self, Recipes};
 use crate::lint::File;
 use crate::model::{Body, Delivery, Folder, Object};
-use crate::source::{SourceId, Span};
+use crate::source::{SourceId, Span, folder_of, up_from};
 
 /// Folders of what shows how to write something.
 const OF_EXAMPLES: &[&str] = &["doc", "docs", "documentation", "example", "examples", "sample", "samples"];

@@ -6,9 +6,8 @@ use std::collections::hash_map::Entry;
 use foldhash::HashMap;
 
 use crate::compose::kustomize::Found;
-pub(in crate::lint) use crate::compose::roots::folder_of;
 use crate::lint::File;
-use crate::source::{SourceId, Sources, Span};
+use crate::source::{SourceId, Sources, Span, folder_of};
 
 /// How a file begins that git-crypt has locked: whoever applies it has unlocked it before.
 const ENCRYPTED: &str = "\0GITCRYPT\0";
@@ -75,9 +74,4 @@ impl<'f> Paths<'f> {
     pub(in crate::lint) fn text(&self, place: Span) -> Option<&'f str> {
         self.texts.get(place.source)?.text.get(place.start as usize..place.end as usize)
     }
-}
-
-/// A folder and those that it is in, from the inside.
-pub(in crate::lint) fn up_from(folder: &str) -> impl Iterator<Item = &str> {
-    std::iter::successors(Some(folder), |inner| Some(folder_of(inner)).filter(|above| above != inner))
 }
