@@ -204,7 +204,19 @@ fn show(outcome: &Outcome) -> Result<Done, Failure> {
     let color = terminal::is_colored();
     output::write(None, |out| outcome.files.iter().try_for_each(|file| write_diff(file, color, out)))?;
     say(outcome, "would fix");
+    say_what_is_by_hand(&outcome.report);
     Ok(Done::Printed(if outcome.files.is_empty() { Exit::Clean } else { Exit::Findings }))
+}
+
+/// Says why errors and warnings have no fix after all: there is no report beside a diff.
+fn say_what_is_by_hand(report: &Report) {
+    let mut reasons: BTreeMap<&str, usize> = BTreeMap::new();
+    for why in report.diagnostics.iter().filter(|it| it.severity > Severity::Info).filter_map(|it| it.finding.by_hand) {
+        *reasons.entry(why).or_default() += 1;
+    }
+    for (why, findings) in reasons {
+        terminal::tell(&format!("{} to fix by hand: {why}", count(findings, "finding")));
+    }
 }
 
 /// A unified diff, as `patch` and `git apply` read it.

@@ -24,7 +24,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         let finding = Finding::at(workload.replicas.place().unwrap_or_else(|| workload.head()), message)
             .label("no old pod goes first")
             .because(lack.hard.place(), "no pod is made beyond this")
-            .help(raise(lacks) + &cluster.within_quota_advice(workload));
+            .help(cluster.quota_advice(workload, raise(lacks)));
         out.push(weighed(finding, lack).about(workload.subject()));
     }
 }

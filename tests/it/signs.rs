@@ -158,9 +158,36 @@ fn an_error_that_is_an_info_says_why() {
     ] {
         let text = TIDE.replace("registry.example.com", image) + budget;
         let finding = first_finding("pdb-blocks-eviction", &[(path, &text)]);
-        let said = finding["message"].as_str().unwrap().split_once("; no error, as ").map(|(_, why)| why);
+        let said = finding["message"].as_str().unwrap().split_once("; only an info, as ").map(|(_, why)| why);
         assert_eq!((said, finding["severity"] == "info"), (excuse, excuse.is_some()), "{finding}");
     }
+}
+
+#[test]
+fn no_budget_is_added_beside_that_of_another_version() {
+    let tide = undelayed().replace("{name: tide}", "{name: tide, namespace: sea}") + "\n";
+    let budget = "---\napiVersion: policy/v1\nkind: PodDisruptionBudget\nmetadata: {name: guard, namespace: sea}\n\
+                  spec: {maxUnavailable: 1, selector: {matchLabels: {app: tide}}}\n";
+    for (namespace, has_fix) in [("sea", false), ("lake", true)] {
+        let guarded = format!("{tide}{budget}").replace("sea", namespace);
+        let files = [
+            ("k8s/next/kustomization.yaml", "resources: [tide.yaml]\n"),
+            ("k8s/next/tide.yaml", &tide),
+            ("k8s/production/kustomization.yaml", "resources: [tide.yaml]\n"),
+            ("k8s/production/tide.yaml", &guarded),
+        ];
+        let finding = first_finding("missing-pdb", &files);
+        assert_eq!((finding.is_object(), finding["fix"].is_object()), (true, has_fix), "{namespace}");
+    }
+}
+
+#[test]
+fn a_diff_says_why_a_fix_is_left_out() {
+    let tide =
+        undelayed().replace("        - name: tide", "        - name: tide\n          ports: [{containerPort: 8080}]");
+    let route = route_of_traefik("tide.shop.net");
+    let (_, out, said) = run(&project(&[("vendor/tide.yaml", &format!("{tide}\n---\n{route}"))]), &["--diff"]);
+    assert!(out.is_empty() && said.contains("to fix by hand: the file was copied from its makers"), "{out}{said}");
 }
 
 #[test]

@@ -1,7 +1,9 @@
 //! How an update gets past what is in its way, or leaves a pod that answers.
 
 use crate::cluster::relations::select::{Match, matches};
-use crate::cluster::{Cluster, Need, Obstacle, Of, RolloutNumbers, ServerSideApplier, StrategyKind, WorkloadRef};
+use crate::cluster::{
+    Cluster, Need, Obstacle, Of, RolloutNumbers, ServerSideApplier, StrategyKind, Twice, WorkloadRef,
+};
 use crate::finding::Subject;
 use crate::model::{Amount, Body, Object, PodTemplate, WorkloadKind, kubectl, resource};
 use crate::repair::Repair;
@@ -185,10 +187,16 @@ impl Cluster<'_> {
         if pods == 1 { self.stop_first_advice(workload, or) } else { format!("{ONE_LESS}{or}") }
     }
 
-    /// How an update goes on in a full quota without a gap, behind other advice; or nothing.
-    pub fn within_quota_advice(&self, workload: WorkloadRef<'_>) -> String {
-        let may_spare_one = self.replicas_of(workload).lowest > Some(1) && !self.strategy_of(workload).keeps_old_pods();
-        if may_spare_one { format!(", or {ONE_LESS}") } else { String::new() }
+    /// How an update goes on in a full quota, where to `raise` it lets a second pod start.
+    pub fn quota_advice(&self, workload: WorkloadRef<'_>, raise: String) -> String {
+        let pods = self.replicas_of(workload).lowest;
+        if pods == Some(1) && matches!(self.may_run_twice(workload), Twice::No(_)) {
+            self.stop_first_advice(workload, SO_ALONE)
+        } else if pods > Some(1) && !self.strategy_of(workload).keeps_old_pods() {
+            format!("{raise}, or {ONE_LESS}")
+        } else {
+            raise
+        }
     }
 
     /// What to do where several pods want one claim.

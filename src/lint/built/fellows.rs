@@ -87,6 +87,12 @@ impl<'w> Fellows<'w> {
     pub(super) fn meet_fix(&self, world: &World, cluster: &Cluster<'_>, (rule, finding): &Found) -> bool {
         let subject = finding.subject;
         match rule.id {
+            // Whoever applies two versions of one workload in turn keeps the budgets of both, which together allow no eviction.
+            "missing-pdb" => self.in_namespace(cluster, subject, Absent::Budget).any(|(other, object)| {
+                cluster.is_supplied(subject, Absent::Budget, object)
+                    && world.rendering.inputs.is_disjoint(&other.rendering.inputs)
+                    && !are_other_places(world.name_in_project(), other.name_in_project())
+            }),
             "spread-counts-drained-nodes" => self
                 .have(world, cluster, subject, Absent::Budget, |it| cluster.is_supplied(subject, Absent::Budget, it)),
             "webhook-blocks-itself" => {

@@ -103,7 +103,7 @@ fn why_of_lesson(cluster: &Cluster, rule: &Rule, finding: &Finding) -> Option<&'
 pub(super) fn tell_excuses(diagnostics: &mut [Diagnostic]) {
     for Diagnostic { finding, .. } in diagnostics.iter_mut().filter(|it| it.severity == Severity::Info) {
         if let Some(excuse) = finding.excuse {
-            finding.message.push_str(&format!("; no error, as {excuse}"));
+            finding.message.push_str(&format!("; only an info, as {excuse}"));
         }
     }
 }

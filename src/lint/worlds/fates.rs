@@ -206,7 +206,7 @@ impl Worlds {
             tops: orders::tops(files.clone()),
             parts: OnceLock::new(),
         };
-        let left_over = || if orders_of.orders.is_empty() { BTreeSet::new() } else { orders_of.left_over() };
+        let left_over = || if orders_of.orders.is_empty() { BTreeSet::new() } else { orders_of.left_over(calls) };
         let ((mut neglected, mut copied), left_over) =
             both(join, || self.passed_over(&orders_of, delivered, calls), left_over);
         neglected.left_over = left_over.into_iter().map(str::to_owned).collect();

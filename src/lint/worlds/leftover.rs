@@ -69,8 +69,8 @@ impl Share {
 impl<'w> Told<'w> {
     /// The folders with a kustomization that nothing leads to, where most others of the project are applied, and most of those
     /// near them; and bases that nothing begins with. Elsewhere they may be for another repository, and at the top for people,
-    /// who begin a cluster.
-    pub(super) fn left_over(&self) -> BTreeSet<&'w str> {
+    /// who begin a cluster. Nor is one among them that a document or a script outside of it says to build.
+    pub(super) fn left_over(&self, calls: Calls<'_>) -> BTreeSet<&'w str> {
         let (told, rest): (Vec<&str>, Vec<&str>) =
             self.roots.applied.iter().map(String::as_str).partition(|root| self.is_applied(root));
         let mut applied = roots::parts_of_all(self.recipes, told);
@@ -99,6 +99,13 @@ impl<'w> Told<'w> {
         let is_unused_base =
             |root: &str| self.above(root).any(|above| is_base(above) && share(above).applied >= SEVERAL);
         others.retain(|(root, _)| !begins_a_cluster(root) && (is_rare(root) || is_unused_base(root)));
+        let is_called = |root: &str| {
+            // What is in the folder is as old as the folder.
+            let outside: Vec<Call> = calls(root).into_iter().filter(|call| !is_below(&call.file, root)).collect();
+            Called::new(&outside, self.recipes).has(root)
+        };
+        let (called, others): (Vec<_>, Vec<_>) = others.into_iter().partition(|(root, _)| is_called(root));
+        applied.extend(called.into_iter().flat_map(|(_, parts)| parts));
         let parts = others.into_iter().flat_map(|(_, parts)| parts);
         parts.filter(|part| self.recipes.contains_key(*part) && !applied.contains(part)).collect()
     }
@@ -293,7 +300,7 @@ mod tests {
         let recipe = |names_of: &[&str]| Recipe { names: names(names_of), ..Recipe::default() };
         let recipes: Recipes = folders.iter().map(|(folder, names)| ((*folder).to_owned(), recipe(names))).collect();
         let roots = roots::roots(&recipes, &delivered.iter().map(|folder| (*folder).to_owned()).collect());
-        told(&recipes, &roots, delivered).left_over().into_iter().map(str::to_owned).collect()
+        told(&recipes, &roots, delivered).left_over(&|_| Vec::new()).into_iter().map(str::to_owned).collect()
     }
 
     #[test]
@@ -423,6 +430,23 @@ mod tests {
             let folders: Vec<(&str, &[&str])> = names.iter().map(|name| (name.as_str(), &[][..])).collect();
             let delivered: Vec<&str> = names.iter().take(applied).map(String::as_str).collect();
             assert_eq!(left_over(&folders, &delivered).len(), left, "{applied} of {all}");
+        }
+    }
+
+    #[test]
+    fn what_a_script_builds_is_not_left_over() {
+        let delivered = ["apps/api", "apps/docs", "apps/web"];
+        let recipes: Recipes =
+            delivered.iter().chain(&["apps/data"]).map(|it| ((*it).to_owned(), Recipe::default())).collect();
+        let roots = roots::roots(&recipes, &delivered.iter().map(|folder| (*folder).to_owned()).collect());
+        for (file, path, left) in [("up.sh", "apps/data", 0), ("up.sh", "apps/web", 1), ("apps/data/README.md", ".", 1)]
+        {
+            let call = Call { file: file.to_owned(), path: path.to_owned(), is_there: true, is_plain: true };
+            assert_eq!(
+                told(&recipes, &roots, &delivered).left_over(&|_| vec![call.clone()]).len(),
+                left,
+                "{file}: {path}"
+            );
         }
     }
 
