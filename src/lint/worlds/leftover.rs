@@ -69,7 +69,8 @@ impl Share {
 impl<'w> Told<'w> {
     /// The folders with a kustomization that nothing leads to, where most others of the project are applied, and most of those
     /// near them; and bases that nothing begins with. Elsewhere they may be for another repository, and at the top for people,
-    /// who begin a cluster. Nor is one among them that a document or a script outside of it says to build.
+    /// who begin a cluster. Nor is one among them that a document or a script outside of it says to build, but for a base:
+    /// that is how it was applied before it had overlays.
     pub(super) fn left_over(&self, calls: Calls<'_>) -> BTreeSet<&'w str> {
         let (told, rest): (Vec<&str>, Vec<&str>) =
             self.roots.applied.iter().map(String::as_str).partition(|root| self.is_applied(root));
@@ -104,7 +105,8 @@ impl<'w> Told<'w> {
             let outside: Vec<Call> = calls(root).into_iter().filter(|call| !is_below(&call.file, root)).collect();
             Called::new(&outside, self.recipes).has(root)
         };
-        let (called, others): (Vec<_>, Vec<_>) = others.into_iter().partition(|(root, _)| is_called(root));
+        let (called, others): (Vec<_>, Vec<_>) =
+            others.into_iter().partition(|(root, _)| !is_base(root) && is_called(root));
         applied.extend(called.into_iter().flat_map(|(_, parts)| parts));
         let parts = others.into_iter().flat_map(|(_, parts)| parts);
         parts.filter(|part| self.recipes.contains_key(*part) && !applied.contains(part)).collect()
