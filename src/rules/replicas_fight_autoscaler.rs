@@ -59,6 +59,11 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
                 "; no entry there has `group: {group}`, `kind: {kind}`, and `name: {name}` or none"
             ));
         }
+        if let Some(help) = finding.help.as_mut().filter(|it| it.starts_with("have Argo CD"))
+            && !cluster.has_own_sync(workload)
+        {
+            help.push_str("; if Argo CD does not apply this, `replicas` has to go");
+        }
         out.push(if takes_none { finding.severity(Severity::Info) } else { finding });
     }
 }

@@ -495,6 +495,24 @@ fn a_container_that_a_patch_leaves_without_an_image_is_one_finding() {
 }
 
 #[test]
+fn an_older_copy_of_an_application_does_not_write_replicas() {
+    let scaler = "apiVersion: autoscaling/v2\nkind: HorizontalPodAutoscaler\nmetadata: {name: tide}\n\
+                  spec: {scaleTargetRef: {apiVersion: apps/v1, kind: Deployment, name: tide}, maxReplicas: 9}\n";
+    let plain =
+        "apiVersion: argoproj.io/v1alpha1\nkind: Application\nmetadata: {name: tide}\nspec:\n  source: {path: k8s}\n";
+    let keeping = "  syncPolicy: {syncOptions: [RespectIgnoreDifferences=true]}\n  \
+                   ignoreDifferences: [{group: apps, kind: Deployment, jsonPointers: [/spec/replicas]}]\n";
+    let orders = format!("{plain}---\n{}{keeping}", plain.replace("{name: tide}", "{name: tide, namespace: argocd}"));
+    assert_silenced("replicas-fight-autoscaler", scaler, &orders, ("{name: tide}", "{name: ebb}"));
+
+    let elsewhere =
+        format!("{plain}{keeping}").replace("k8s", "other").replace("[Respect", "[ServerSideApply=true, Respect");
+    let files = [("k8s/tide.yaml", &*format!("{TIDE}---\n{scaler}")), ("app.yaml", &elsewhere)];
+    let finding = first_finding("replicas-fight-autoscaler", &files);
+    assert!(finding["help"].as_str().unwrap().contains("if Argo CD does not apply this"), "{finding}");
+}
+
+#[test]
 fn flux_leaves_replicas_that_it_is_told_to_ignore() {
     let scaler = "apiVersion: autoscaling/v2\nkind: HorizontalPodAutoscaler\nmetadata: {name: tide}\n\
                   spec: {scaleTargetRef: {apiVersion: apps/v1, kind: Deployment, name: tide}, maxReplicas: 9}\n";

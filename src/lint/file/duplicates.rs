@@ -313,7 +313,9 @@ fn keep_all(duplicate: &Duplicate, values: [Node<'_>; 2], kind: ProblemKind) -> 
             format!("put the items of both under one `{key}`, each with `path:`: kustomize silently takes the last")
         }
         _ if matches!(values.map(Node::value), [_, Value::Sequence]) => {
-            format!("put the items of both under one `{key}`: kustomize silently takes the last")
+            format!(
+                "put the items of both under one `{key}`: kustomize silently takes the last, so look whether those of the first are still wanted"
+            )
         }
         _ => format!("keep one `{key}`: kustomize silently takes the last"),
     }

@@ -20,6 +20,8 @@ use crate::source::{SourceId, Span, folder_of, up_from};
 pub(in crate::lint) struct Applier {
     /// Where that is said: a path, or a whole set.
     pub(super) place: Span,
+    /// What the order is called.
+    name: String,
     /// How that file was put aside, if it was.
     aside: Option<Aside>,
     target: Target,
@@ -73,6 +75,7 @@ impl Applier {
         let patches_pods = delivery(set).is_some_and(|delivery| delivery.patches_pods);
         Self {
             place: set.span,
+            name: set.name().to_owned(),
             aside: Aside::moved(file),
             target,
             exclude: None,
@@ -93,9 +96,9 @@ impl Applier {
     ) -> Vec<Self> {
         let off = &roots::switched_off(recipes);
         let of_file = |file: &'f File| {
-            let deliveries = file.objects.iter().filter_map(delivery);
-            let all = deliveries.flat_map(|delivery| delivery.folders.iter().map(move |folder| (delivery, folder)));
-            all.filter_map(move |(delivery, folder)| {
+            let deliveries = file.objects.iter().filter_map(|order| Some((order, delivery(order)?)));
+            let all = deliveries.flat_map(|(order, it)| it.folders.iter().map(move |folder| (order, it, folder)));
+            all.filter_map(move |(order, delivery, folder)| {
                 let target = match folder.path.set() {
                     Some(path) if foreign.contains(&path.span) => return None,
                     Some(path) => {
@@ -106,6 +109,7 @@ impl Applier {
                 };
                 Some(Self {
                     place: folder.path.span()?,
+                    name: order.name().to_owned(),
                     aside: Aside::moved(file)
                         .or_else(|| delivery.sync.as_ref().and_then(|_| Aside::commented_out(file, off, recipes))),
                     target,
@@ -366,11 +370,14 @@ pub(in crate::lint) fn syncs_gathered(appliers: &[Applier], world: &World, file:
     appliers.iter().filter(|it| inner().any(|folder| it.builds(folder))).filter_map(|it| it.sync.clone()).collect()
 }
 
-/// Whether all of some orders keep the number of replicas of an object; `None` where there are none.
+/// Whether all of some orders keep the number of replicas of an object; `None` where there are none. Those of one name
+/// are mostly an order and its older copies, so that one of them is enough.
 fn keep<'s>(appliers: impl Iterator<Item = &'s Applier>, object: &Object) -> Option<bool> {
-    let mut appliers = appliers.peekable();
-    appliers.peek()?;
-    Some(appliers.all(|applier| applier.keeps(object)))
+    let mut by_name: HashMap<&str, bool> = HashMap::default();
+    for applier in appliers {
+        *by_name.entry(&applier.name).or_default() |= applier.keeps(object);
+    }
+    (!by_name.is_empty()).then(|| by_name.values().all(|keeps| *keeps))
 }
 
 /// Whether an order that may mean a folder keeps it: who has thought of the number has thought of these objects.
