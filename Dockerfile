@@ -2,7 +2,7 @@
 #
 #   docker build --tag lameduck .
 #   docker run --rm --volume "$PWD:/project:ro" lameduck
-FROM rust:1.95-alpine AS build
+FROM rust:1.100-alpine AS build
 # mimalloc is written in C. Alpine keeps one version of a package only, so a pinned one would soon be gone.
 # hadolint ignore=DL3018
 RUN apk add --no-cache musl-dev

@@ -60,7 +60,7 @@ impl Workspace {
     /// Takes a file that was read with the id of its path.
     pub fn put(&mut self, file: File) {
         let is_known = self.file(file.id()).is_some();
-        self.outdate(Some(file.id()).filter(|_| is_known));
+        self.outdate(is_known.then_some(file.id()));
         if let Some(place) = self.files.get_mut(file.id().0 as usize) {
             *place = Some(file);
         }
@@ -152,7 +152,7 @@ impl Workspace {
     /// What the field at an offset of a file comes to, wherever the file is applied; as far as that is known.
     pub fn overlaid(&self, id: SourceId, offset: u32) -> Vec<Overlaid<'_>> {
         let worlds = self.worlds.get().zip(self.file(id));
-        worlds.map(|(worlds, file)| worlds.overlaid(file, offset)).unwrap_or_default()
+        worlds.map_or_default(|(worlds, file)| worlds.overlaid(file, offset))
     }
 
     /// The sources of the files.

@@ -120,8 +120,7 @@ impl Before<'_> {
         let replaced: BTreeSet<SourceId> = old.iter().map(File::id).collect();
         let has_same_paths = then.len() == files.len() && changed.iter().all(|file| replaced.contains(&file.id()));
         let worlds = if has_same_paths { worlds } else { Worlds::default() };
-        let worlds =
-            worlds.renewed(then.iter().copied(), Some(&replaced).filter(|_| has_same_paths), surroundings, join);
+        let worlds = worlds.renewed(then.iter().copied(), has_same_paths.then_some(&replaced), surroundings, join);
         let built = worlds.renderings().filter(|it| it.problems.is_empty());
         roots.extend(built.map(|it| (it.name.clone(), BTreeSet::new())));
         let project = Project::with(then.iter().copied(), Some(&worlds), join).beside(self.repositories);

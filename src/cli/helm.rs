@@ -197,7 +197,7 @@ fn end(mut child: Child, why: Refusal) -> Refusal {
 fn listen<P: Read + Send + 'static>(pipe: Option<P>, read: fn(P) -> Vec<u8>) -> mpsc::Receiver<Vec<u8>> {
     let (sender, receiver) = mpsc::channel();
     // Nobody may be waiting any more.
-    thread::spawn(move || drop(sender.send(pipe.map(read).unwrap_or_default())));
+    thread::spawn(move || drop(sender.send(pipe.map_or_default(read))));
     receiver
 }
 

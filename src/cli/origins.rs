@@ -130,13 +130,12 @@ impl Recipes {
             return plain.then(|| chart.join(path));
         };
         // An alias replaces the name of a dependency.
-        let asked = Recipe::read(chart).map(|recipe| recipe.dependencies).unwrap_or_default();
+        let asked = Recipe::read(chart).map_or_default(|recipe| recipe.dependencies);
         let real = asked.iter().find(|dependency| dependency.alias == name);
         let real = real.map_or(name, |dependency| &dependency.name);
         let is_it = |folder: &PathBuf| Recipe::read(folder).is_some_and(|recipe| recipe.name == real);
         let mut inside: Vec<PathBuf> = std::fs::read_dir(chart.join("charts"))
-            .map(|entries| entries.flatten().map(|entry| entry.path()).filter(is_it).collect())
-            .unwrap_or_default();
+            .map_or_default(|entries| entries.flatten().map(|entry| entry.path()).filter(is_it).collect());
         inside.sort();
         // One that is packed, or not there at all, may be a folder elsewhere in the project.
         let elsewhere = || self.charts.get(real).filter(|folders| folders.len() == 1)?.first().cloned();

@@ -363,7 +363,7 @@ impl Server<'_> {
         let source = |id| world.workspace.file(id).map(File::source);
         let places = Places { source: &source, open: &self.open, client: &self.client };
         let file = world.workspace.id(&path).and_then(|id| world.workspace.file(id));
-        client::json(&file.map(|file| names::links(file, &places)).unwrap_or_default())
+        client::json(&file.map_or_default(|file| names::links(file, &places)))
     }
 
     fn hover(&self, params: &lsp::HoverParams) -> Value {

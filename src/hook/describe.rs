@@ -74,7 +74,7 @@ pub(super) fn first_delay(item: &Item) -> String {
     simple_commands(std::slice::from_ref(item), &mut simple);
     let phrases: Vec<Vec<String>> = simple.iter().map(|command| words(command)).collect();
     let delay = phrases.iter().find(|words| words.iter().any(|word| word.ends_with("sleep")));
-    shorten(&delay.or(phrases.first()).map(|words| words.join(" ")).unwrap_or_default())
+    shorten(&delay.or(phrases.first()).map_or_default(|words| words.join(" ")))
 }
 
 /// The words of a command as they were written, more or less.

@@ -241,7 +241,7 @@ mod tests {
 
     fn words(text: &str) -> Option<(Vec<String>, Vec<String>)> {
         let image = dockerfile(text)?;
-        let words = |call: Option<Call>| call.map(|call| call.words).unwrap_or_default();
+        let words = |call: Option<Call>| call.map_or_default(|call| call.words);
         Some((words(image.entrypoint), words(image.command)))
     }
 

@@ -174,7 +174,7 @@ impl Machine<'_, '_> {
         let mut limit = None;
         let mut index = 0;
         while let Some(word) = arguments.get(index) {
-            let value = arguments.get(index + 1).map(|word| word.text.as_str()).unwrap_or_default();
+            let value = arguments.get(index + 1).map_or_default(|word| word.text.as_str());
             index += match word.text.as_str() {
                 "-s" | "--signal" => 2,
                 "-k" | "--kill-after" => {

@@ -93,7 +93,7 @@ impl Project<'_> {
         (self.listener)(Step::Built(by_text.len()));
         let above = OnceLock::new();
         let beside_base = |world: &World| -> BTreeSet<SourceId> {
-            let above = above.get_or_init(|| self.worlds.map(Worlds::refused_above).unwrap_or_default());
+            let above = above.get_or_init(|| self.worlds.map_or_default(Worlds::refused_above));
             let refused = world.folder.as_deref().and_then(|base| above.get(base)).into_iter().flatten();
             refused.flat_map(|refused| &refused.rendering.inputs - &world.rendering.inputs).collect()
         };

@@ -117,7 +117,7 @@ fn changes(object: &Object, api_version: &str, has_data: bool) -> Cow<'static, s
     if let (Body::Workload(workload), "extensions/v1beta1" | "apps/v1beta1") = (&object.body, api_version) {
         // Older versions made a selector of the labels.
         let template = workload.template.as_ref().filter(|_| workload.selector.is_none());
-        let selector = template.map(|template| format!(", and {}", select_old(&template.labels))).unwrap_or_default();
+        let selector = template.map_or_default(|template| format!(", and {}", select_old(&template.labels)));
         let waited = workload.strategy.kind.is_absent() && matches!(object.kind.as_str(), "DaemonSet" | "StatefulSet");
         let let_one_go = (object.kind.as_str(), api_version) == ("Deployment", "extensions/v1beta1")
             && workload.strategy.block.is_none();

@@ -57,7 +57,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
             } else if is_apart || quorum.admits.is_some() {
                 let when = if is_apart { ", once there is a place for it apart from the others" } else { "" };
                 let admit = |command| format!(", and admit the new pod by `{command}`, unless a script does");
-                finding.help(format!("{advice}{when}{}", quorum.admits.map(admit).unwrap_or_default()))
+                finding.help(format!("{advice}{when}{}", quorum.admits.map_or_default(admit)))
             } else if cluster.may_list_members_in_file(workload) {
                 finding.help(format!("{advice}; if a mounted file lists the members, add the new one there first"))
             } else {

@@ -60,8 +60,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         let finding = if is_mild { finding.severity(Severity::Info) } else { finding };
         let (finding, advice) = match process.starter {
             Some(Starter { path, line, called_as, .. }) => {
-                let outer =
-                    called_as.as_ref().map(|it| format!(", and `exec` where a shell calls `{it}`")).unwrap_or_default();
+                let outer = called_as.as_ref().map_or_default(|it| format!(", and `exec` where a shell calls `{it}`"));
                 (
                     finding.label(format!("`{path}:{line}` starts `{program}`")),
                     format!("{advice} in `{path}`, line {line}{outer}"),

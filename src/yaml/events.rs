@@ -2,7 +2,7 @@
 
 use std::borrow::Cow;
 
-use granit_parser::{ErrorKind, Event as Raw, Options, Parser, ScalarStyle, ScanError, StrInput, StructureStyle};
+use granit_parser::{ErrorKind, Event as Raw, Options, Parser, ScalarKind, ScanError, StrInput, StructureStyle};
 
 use super::Style;
 use super::scalar::Tag;
@@ -149,32 +149,29 @@ impl<'d> Iterator for Events<'d> {
 
 fn translate(raw: Raw<'_>) -> Option<What<'_>> {
     Some(match raw {
-        Raw::Scalar(text, style, anchor, raw_tag) => {
-            let style = match style {
-                ScalarStyle::Plain => Style::Plain,
-                ScalarStyle::SingleQuoted | ScalarStyle::DoubleQuoted => Style::Quoted,
-                ScalarStyle::Literal | ScalarStyle::Folded => Style::BlockScalar,
+        Raw::Scalar { value, style, anchor_id, tag: raw_tag, .. } => {
+            let style = match style.kind() {
+                ScalarKind::Plain => Style::Plain,
+                ScalarKind::Literal | ScalarKind::Folded => Style::BlockScalar,
+                _ => Style::Quoted,
             };
-            What::Scalar { text, style, anchor, tag: tag(raw_tag.as_deref()) }
+            What::Scalar { text: value, style, anchor: anchor_id, tag: tag(raw_tag.as_deref()) }
         }
-        Raw::SequenceStart(style, anchor, _) => What::Sequence { style: structure(style), anchor },
-        Raw::MappingStart(style, anchor, _) => What::Mapping { style: structure(style), anchor },
-        Raw::SequenceEnd | Raw::MappingEnd => What::End,
-        Raw::Alias(anchor) => What::Alias(anchor),
-        Raw::UnresolvedAlias(name) => What::UnknownAlias(name.into_owned()),
-        Raw::Anchor(..) => What::Anchor,
-        Raw::Comment(..) => What::Comment,
-        Raw::DocumentStart(..) => What::DocumentStart,
-        Raw::DocumentEnd => What::DocumentEnd,
+        Raw::SequenceStart { style, anchor_id, .. } => What::Sequence { style: structure(style), anchor: anchor_id },
+        Raw::MappingStart { style, anchor_id, .. } => What::Mapping { style: structure(style), anchor: anchor_id },
+        Raw::SequenceEnd { .. } | Raw::MappingEnd { .. } => What::End,
+        Raw::Alias { anchor_id, .. } => What::Alias(anchor_id),
+        Raw::UnresolvedAlias { name, .. } => What::UnknownAlias(name.into_owned()),
+        Raw::Anchor { .. } => What::Anchor,
+        Raw::Comment { .. } => What::Comment,
+        Raw::DocumentStart { .. } => What::DocumentStart,
+        Raw::DocumentEnd { .. } => What::DocumentEnd,
         _ => return None,
     })
 }
 
 fn structure(style: StructureStyle) -> Style {
-    match style {
-        StructureStyle::Block => Style::Block,
-        StructureStyle::Flow => Style::Flow,
-    }
+    if style == StructureStyle::Flow { Style::Flow } else { Style::Block }
 }
 
 fn tag(tag: Option<&granit_parser::Tag>) -> Tag {

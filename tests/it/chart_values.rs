@@ -18,7 +18,7 @@ fn later_values_take_a_field_away_with_null() {
         write("values-prod.yaml", &format!("block:\n  {new}: {value}\n"));
         advises(&chart, rule, " of values ");
         write("values-prod.yaml", &format!("block:\n  {new}: {value}\n  {old}: null\n"));
-        assert!(severities(&chart, rule).is_empty());
+        assert_eq!(severities(&chart, rule), [""; 0]);
     }
 }
 

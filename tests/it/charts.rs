@@ -128,7 +128,6 @@ spec: {selector: {matchLabels: {app: web}}, maxUnavailable: {{ .Values.away }}}
 
 /// A project with a chart in one of its folders that has no templates yet, and what writes a file of the project; `None`
 /// where there is no Helm.
-#[expect(clippy::print_stdout, reason = "a test says what it leaves out")]
 pub(crate) fn begin_chart(folder: &str) -> Option<(TempDir, impl Fn(&str, &str))> {
     if !has_helm() {
         println!("left out: there is no `helm` on the PATH");

@@ -424,7 +424,7 @@ fn exemptions_hold_for_what_they_name_until_they_expire() {
         let folder = project(&[("lameduck.yaml", &exemption(more)), ("apps/web.yaml", &app)]);
         let select = ["--select", "single-replica", "--output-format", "concise", "--quiet"];
         assert_eq!(run(&folder, &select).1.is_empty(), quiet, "{more}");
-        assert!(!run(&folder, &[&select[..], &["--no-ignore"]].concat()).1.is_empty());
+        assert_ne!(run(&folder, &[&select[..], &["--no-ignore"]].concat()).1, "");
     }
 }
 

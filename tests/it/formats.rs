@@ -1,5 +1,4 @@
 //! Every format renders the same cases.
-#![expect(clippy::unwrap_used, clippy::indexing_slicing, reason = "a test may panic")]
 
 use std::collections::BTreeSet;
 use std::fmt::Write as _;

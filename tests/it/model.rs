@@ -260,7 +260,7 @@ fn misplaced_update_settings_are_kept_apart() {
             "spec.template.spec.minReadySeconds spec.minReadySeconds taken"
         ]
     );
-    assert!(found("StatefulSet", "updateStrategy: {rollingUpdate: {maxUnavailable: 2}}").is_empty());
+    assert_eq!(found("StatefulSet", "updateStrategy: {rollingUpdate: {maxUnavailable: 2}}"), [""; 0]);
 }
 
 #[test]
@@ -268,7 +268,7 @@ fn lists_and_templates_hold_objects() {
     let (objects, problems) = read(LIST);
     let names: Vec<_> = objects.iter().map(|it| (it.kind.as_str(), it.name(), it.document)).collect();
     assert_eq!(names, [("Service", "a", 0), ("DeploymentConfig", "b", 0), ("Pod", "", 1), ("Pod", "c", 1)]);
-    assert!(problems.is_empty());
+    assert_eq!(problems, []);
 }
 
 #[test]

@@ -89,7 +89,7 @@ impl Planned {
         if layout.templates.iter().chain(layout.values.iter().map(|(file, _)| file)).any(|own| own == file) {
             return true;
         }
-        let within = file.strip_prefix(&layout.folder).map(slashes).unwrap_or_default();
+        let within = file.strip_prefix(&layout.folder).map_or_default(slashes);
         let reads_files = |template| std::fs::read_to_string(template).is_ok_and(|text| text.contains(".Files"));
         let may_be_read = || layout.is_around(file) && layout.templates.iter().any(reads_files);
         let has_values = known.contains(file) || helm::is_for_environment(&within);

@@ -222,7 +222,7 @@ impl Run<'_> {
 
     /// The texts of a chart's templates.
     fn templates(&self, layout: &Layout) -> Vec<String> {
-        let read = |file: &PathBuf| self.texts.read(file).map(Cow::into_owned).unwrap_or_default();
+        let read = |file: &PathBuf| self.texts.read(file).map_or_default(Cow::into_owned);
         layout.templates.iter().map(read).collect()
     }
 

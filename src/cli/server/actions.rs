@@ -166,7 +166,7 @@ pub(super) fn fix_all(world: &mut World, id: SourceId, open: &Open, client: &Cli
 fn difference(id: SourceId, before: &str, after: &str) -> Vec<Edit> {
     let diff = TextDiff::from_lines(before, after);
     let mut starts = vec![0];
-    starts.extend(diff.old_slices().iter().scan(0, |end, line| {
+    starts.extend(diff.iter_old_slices().scan(0, |end, line| {
         *end += line.len();
         Some(to_u32(*end))
     }));
@@ -174,7 +174,7 @@ fn difference(id: SourceId, before: &str, after: &str) -> Vec<Edit> {
     let changes = diff.ops().iter().filter(|op| !matches!(op, DiffOp::Equal { .. }));
     let edit = |op: &DiffOp| {
         let (old, new) = (op.old_range(), op.new_range());
-        let text = diff.new_slices().get(new).unwrap_or_default().concat();
+        let text = new.filter_map(|line| diff.new_slice(line)).collect();
         Edit { span: Span::new(id, start_of(old.start), start_of(old.end)), text }
     };
     changes.map(edit).collect()

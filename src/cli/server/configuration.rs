@@ -98,7 +98,7 @@ pub(super) fn hover(text: &str, offset: usize, client: &Client<'_>) -> Option<ls
     };
     let kind = if client.markdown { lsp::MarkupKind::Markdown } else { lsp::MarkupKind::PlainText };
     let contents = lsp::Contents::MarkupContent(lsp::MarkupContent { kind, value: told });
-    Some(lsp::Hover { contents, range: None }).filter(|_| !word.is_empty())
+    (!word.is_empty()).then_some(lsp::Hover { contents, range: None })
 }
 
 fn names() -> impl Iterator<Item = &'static str> {

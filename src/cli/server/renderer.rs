@@ -186,7 +186,7 @@ impl Server<'_> {
         let thread = std::thread::spawn(move || {
             // The threads of everybody else answer the editor, and may not wait for Helm.
             let pool = rayon::ThreadPoolBuilder::new().num_threads(THREADS).build();
-            let renderings = pool.map(|pool| pool.install(|| plan.render())).unwrap_or_default();
+            let renderings = pool.map_or_default(|pool| pool.install(|| plan.render()));
             drop(plan);
             // Nobody may be waiting any more.
             let _ = events.send(Event::Rendered(Rendered { number, renderings }));

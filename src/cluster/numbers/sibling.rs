@@ -269,7 +269,7 @@ impl Cluster<'_> {
     /// variables.
     pub(in crate::cluster) fn serves_for(&self, container: ContainerRef<'_>) -> Option<Duration> {
         let delay = match self.hook_of(container) {
-            Some(hook) => Some(hook.delay.lower).filter(|_| hook.ineffective.is_none()),
+            Some(hook) => hook.ineffective.is_none().then_some(hook.delay.lower),
             None if self.has_hook(container) => None,
             None => own_delays(container).map(|(time, _)| time).max().filter(|_| self.is_exposed(container)),
         };

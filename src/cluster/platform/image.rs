@@ -318,8 +318,8 @@ mod tests {
         assert_eq!(image.version(), [1, 19, 5]);
         assert_eq!((image.last(1), image.last(2), image.last(9)), ("nginx", "team/nginx", "localhost:5000/team/nginx"));
         assert_eq!(Image::parse("localhost:5000/nginx").tag, None);
-        assert!(Image::parse("nginx").version().is_empty());
-        assert!(Image::parse("stable").version().is_empty());
+        assert_eq!(Image::parse("nginx").version(), [0; 0]);
+        assert_eq!(Image::parse("stable").version(), [0; 0]);
     }
 
     #[test]

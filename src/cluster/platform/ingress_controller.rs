@@ -52,7 +52,7 @@ impl Cluster<'_> {
 
 /// Rancher's tags are like `nginx-0.35.0-rancher2`.
 fn version(container: ContainerRef<'_>) -> Vec<u32> {
-    container.image().map(|image| Image::parse(&image.replace(":nginx-", ":")).version()).unwrap_or_default()
+    container.image().map_or_default(|image| Image::parse(&image.replace(":nginx-", ":")).version())
 }
 
 fn row(container: ContainerRef<'_>) -> Option<&'static Row> {

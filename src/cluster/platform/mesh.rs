@@ -167,8 +167,7 @@ impl Cluster<'_> {
 
     /// For how long Istio's proxy drains behind a hook of its own, where its pods say so.
     pub(in crate::cluster) fn drain_behind_hook(&self, container: ContainerRef<'_>) -> Option<(Duration, Span)> {
-        let workload =
-            Some(container.workload).filter(|_| container.name() == "istio-proxy" && self.has_hook(container))?;
+        let workload = (container.name() == "istio-proxy" && self.has_hook(container)).then_some(container.workload)?;
         let drain = self.istio(self.template_of(workload)?, workload)?;
         Some((drain.serves, drain.written?))
     }

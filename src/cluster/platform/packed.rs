@@ -19,7 +19,7 @@ impl Cluster<'_> {
         let repository = self.repository_of(object)?;
         let path = location.strip_prefix(repository.folder.trim_end_matches('/'))?.trim_start_matches('/');
         let packs = |recipe: &&String| {
-            let copied = self.read(&repository, recipe).map(|text| hook::copied(&text)).unwrap_or_default();
+            let copied = self.read(&repository, recipe).map_or_default(|text| hook::copied(&text));
             let folder = recipe.rsplit_once('/').map_or("", |(folder, _)| folder);
             copied.iter().any(|copied| is_taken(path, copied, folder))
         };

@@ -99,7 +99,7 @@ impl Cluster<'_> {
 
     /// Whether a workload has files in folders of its node, which are on no other one.
     pub fn has_files_on_node(&self, workload: WorkloadRef<'_>) -> bool {
-        let volumes = self.template_of(workload).map(|template| template.spec.volumes.as_slice()).unwrap_or_default();
+        let volumes = self.template_of(workload).map_or_default(|template| template.spec.volumes.as_slice());
         volumes.iter().any(|volume| matches!(&volume.storage, Storage::HostPath(path) if !is_of_system(path)))
             || self.has_node_local_claim(workload)
             || self.claims_of(workload).any(|(_, claim)| self.may_be_node_local(claim))

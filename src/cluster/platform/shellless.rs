@@ -151,7 +151,7 @@ impl Cluster<'_> {
         let Some(name) = usual_program(program).filter(|_| !runs_one_itself(container.container)) else { return hook };
         let (is_bare, program) = (name == program, program.clone());
         let meant = hook.ineffective.as_ref().map_or(hook.delay.lower, |why| {
-            self.meant_hook(container, why).map(|(_, meant)| meant.finite_delay()).unwrap_or_default()
+            self.meant_hook(container, why).map_or_default(|(_, meant)| meant.finite_delay())
         });
         if runs_on_windows(template, container.container) {
             // `curl.exe` and `timeout.exe` are part of Windows.

@@ -128,13 +128,13 @@ mod tests {
         links.sort();
         assert_eq!(links.targets_of(0), [7]);
         assert_eq!(links.targets_of(1), [4, 2]);
-        assert!(links.targets_of(2).is_empty());
+        assert_eq!(links.targets_of(2), [0; 0]);
         assert_eq!(links.targets_of(5), [2]);
-        assert!(links.targets_of(6).is_empty());
+        assert_eq!(links.targets_of(6), [0; 0]);
         assert_eq!(links.sources_of(2), [1, 5]);
         assert_eq!(links.sources_of(4), [1]);
         assert_eq!(links.sources_of(7), [0]);
-        assert!(links.sources_of(0).is_empty());
-        assert!(links.sources_of(8).is_empty());
+        assert_eq!(links.sources_of(0), [0; 0]);
+        assert_eq!(links.sources_of(8), [0; 0]);
     }
 }

@@ -214,7 +214,7 @@ fn put<'s>(list: &mut Vec<Slot<'s>>, old: &[Node<'s>], names: &[&str], values: &
     for slot in list.drain(..) {
         let Some(node) = resolve(&slot, old).filter(|node| !is_empty_map(node)) else { continue };
         if !has(node, names, values) {
-            kept.extend(Some(slot).filter(|_| !values.is_empty()));
+            kept.extend((!values.is_empty()).then_some(slot));
             continue;
         }
         found = true;

@@ -73,7 +73,7 @@ fn source<'s>(objects: &mut [Object<'s>], replacement: &Node<'s>) -> Result<Node
                 `apiVersion: kustomize.config.k8s.io/v1alpha1` and `kind: Component`";
             return Err(help(problem, step));
         }
-        let name = text(source, "name").map(|name| format!(" `{name}`")).unwrap_or_default();
+        let name = text(source, "name").map_or_default(|name| format!(" `{name}`"));
         let message = format!("{LOST}: {}{name}", text(source, "kind").unwrap_or("any kind"));
         let step = "look at its kind and name, as they are written in the base";
         return Err(help(refused(source.place, message), step));

@@ -103,7 +103,7 @@ fn names_at<'n, 's>(node: &'n Node<'s>, path: &str, kind: &str) -> Vec<&'n Node<
         return node.items().iter().flat_map(|item| names_at(item, path, kind)).collect();
     }
     if let Some((key, below)) = path.split_once('/') {
-        return node.get(key).map(|inner| names_at(inner, below, kind)).unwrap_or_default();
+        return node.get(key).map_or_default(|inner| names_at(inner, below, kind));
     }
     let is_other = node.get("kind").is_some_and(|it| it.as_str() != Some(kind))
         || node.get("namespace").is_some()

@@ -127,10 +127,7 @@ impl<'w> Carrier<'w> {
             of: 1,
             is_chart,
             path: path.to_owned(),
-            files: inside
-                .filter(|_| !path.is_empty())
-                .map(|object| self.files(object.span).collect())
-                .unwrap_or_default(),
+            files: inside.filter(|_| !path.is_empty()).map_or_default(|object| self.files(object.span).collect()),
             keys,
         };
         let reach = inside

@@ -84,7 +84,7 @@ impl Carrier<'_> {
         let Body::Workload(workload) = &object.body else { return None };
         let grace = workload.template.as_ref()?.spec.grace_period.value_place()?;
         // Findings about the grace period itself show its place.
-        let grace = Some(grace).filter(|_| help.contains(GRACE) && !help.starts_with("set "))?;
+        let grace = (help.contains(GRACE) && !help.starts_with("set ")).then_some(grace)?;
         let patch = path_of(self.world.origin(grace).source)?;
         Some(noted(help, &format!("`{patch}` decides about the grace period")))
     }

@@ -96,8 +96,8 @@ impl Project<'_> {
             }
         }
         let sought = self.sought();
-        let users = self.worlds.map(Worlds::by_input).unwrap_or_default();
-        let users_of = |id: SourceId| users.get(&id).map(Vec::as_slice).unwrap_or_default();
+        let users = self.worlds.map_or_default(Worlds::by_input);
+        let users_of = |id: SourceId| users.get(&id).map_or_default(Vec::as_slice);
         let advised = advised_alike(&merged);
         for ((place, diagnostic), advised) in merged.iter_mut().enumerate().zip(advised) {
             let Some(built) = &mut diagnostic.built else { continue };
@@ -191,7 +191,7 @@ impl Project<'_> {
                 // What this overlay lacks, others that use the file may have.
                 diagnostic.finding.repair = None;
             }
-            let others = in_others.get(&place).map(Vec::as_slice).unwrap_or_default();
+            let others = in_others.get(&place).map_or_default(Vec::as_slice);
             let added = variants::in_others(&diagnostic.finding.message, others);
             if let Some(said) = said(built, file, what, others) {
                 diagnostic.finding.message = format!("{said}{}{added}", diagnostic.finding.message);

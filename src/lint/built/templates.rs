@@ -139,7 +139,7 @@ impl Carrier<'_> {
             let field = located.first().map(|(_, path, _)| path.as_str()).filter(|it| !it.is_empty());
             // Without a strategy, such a finding stands at the number of pods.
             let field = if help.starts_with("write `type: Recreate`") { Some("spec.strategy") } else { field };
-            let of = field.map(|path| format!(" of `{path}`")).unwrap_or_default();
+            let of = field.map_or_default(|path| format!(" of `{path}`"));
             let note = format!("the template{of} is in a packed chart: by a key of its values, or by a post-renderer");
             return noted(&help, &note);
         }

@@ -180,7 +180,7 @@ fn behind<'t>(start: &str, text: &'t str) -> Option<&'t str> {
     let at = theirs.get(others.len())?.start;
     let rest = text.get(at..).filter(|_| is_one_step(read(start, &(0..last.start)), read(text, &(0..at))))?;
     let last = read(start, last);
-    let other_name = || Some(rest.get(1..)?.split_once('`')?.1).filter(|_| is_name(last) && is_name(rest));
+    let other_name = || (is_name(last) && is_name(rest)).then_some(rest.get(1..)?.split_once('`')?.1);
     rest.strip_prefix(last).or_else(other_name)
 }
 

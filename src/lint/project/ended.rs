@@ -137,7 +137,7 @@ pub(super) fn settle(
         return;
     }
     let location = |diagnostic: &Diagnostic| sources.get(diagnostic.finding.span.source).map_or("", Source::location);
-    let users = worlds.map(Worlds::by_input).unwrap_or_default();
+    let users = worlds.map_or_default(Worlds::by_input);
     let manifests = files.iter().flatten().filter(|file| !file.objects.is_empty() || users.contains_key(&file.id));
     let appliers = |file: SourceId| {
         users.get(&file).into_iter().flatten().filter_map(|world| world.folder.as_deref()).collect::<Vec<_>>()

@@ -19,7 +19,7 @@ pub(super) fn settle<'f>(
         let finding = &mut diagnostic.finding;
         let changed = finding.repair.iter().flat_map(|repair| &repair.changes).map(Change::base);
         if changed.chain([finding.span]).any(|place| file(place.source).is_some_and(is_copied)) {
-            let wishes = diagnostic.built.as_mut().map(|built| std::mem::take(&mut built.wishes)).unwrap_or_default();
+            let wishes = diagnostic.built.as_mut().map_or_default(|built| std::mem::take(&mut built.wishes));
             if finding.repair.take().is_some() || !wishes.is_empty() {
                 finding.by_hand = Some("the file was copied from its makers, and their next version would undo it");
             }

@@ -10,7 +10,7 @@ use crate::source::SourceId;
 pub(in crate::lint) fn mark(files: &[File], diagnostics: &mut [Diagnostic]) {
     for findings in diagnostics.chunk_by_mut(|one, other| one.finding.span.source == other.finding.span.source) {
         let source = findings.first().map(|finding| finding.finding.span.source);
-        let namesakes = source.map(|source| namesakes(files, source)).unwrap_or_default();
+        let namesakes = source.map_or_default(|source| namesakes(files, source));
         for finding in findings.iter_mut().filter(|_| !namesakes.is_empty()) {
             let object = finding.object.as_ref();
             finding.has_namesake |=
@@ -21,7 +21,7 @@ pub(in crate::lint) fn mark(files: &[File], diagnostics: &mut [Diagnostic]) {
 
 /// The kinds and names that a file uses in several namespaces.
 fn namesakes(files: &[File], source: SourceId) -> HashSet<(&str, &str)> {
-    let objects = files.get(source.0 as usize).map(|file| file.objects.as_slice()).unwrap_or_default();
+    let objects = files.get(source.0 as usize).map_or_default(|file| file.objects.as_slice());
     let (mut known, mut namesakes) = (HashMap::default(), HashSet::default());
     for object in objects {
         let Some(name) = object.metadata.name.known() else { continue };

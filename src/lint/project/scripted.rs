@@ -89,7 +89,7 @@ fn unpacked_by(line: &str) -> Option<String> {
     let words = || call.split([' ', '=', '"', '\'']).filter(|word| !word.is_empty());
     let named = words().skip_while(|word| !["-d", "--destination", "--untardir"].contains(word)).nth(1).unwrap_or(".");
     let from = before.split([' ', '\t', '@', ';']).skip_while(|word| *word != "cd").nth(1).unwrap_or(".");
-    let folder = Some(format!("{from}/{named}")).filter(|_| !from.starts_with('/') && !named.starts_with('/'))?;
+    let folder = (!from.starts_with('/') && !named.starts_with('/')).then(|| format!("{from}/{named}"))?;
     let first = words().next().filter(|word| !word.starts_with('-'));
     let chart =
         first.or_else(|| words().find(|word| *word != named && word.contains('/') && !word.starts_with("http")));

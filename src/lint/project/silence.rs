@@ -83,7 +83,7 @@ pub(super) fn surely_unused<'i>(
     reported: &Reported,
 ) -> Vec<&'i Ignore> {
     let open = LazyCell::new(|| {
-        let files = project.worlds.map(|worlds| worlds.unjudged(project.files())).unwrap_or_default();
+        let files = project.worlds.map_or_default(|worlds| worlds.unjudged(project.files()));
         let templates = project.files().filter(|file| file.is_template() && project.fate(file.id).is_none());
         files.into_iter().chain(templates.map(|file| file.source.location())).map(folder_of).collect::<BTreeSet<&str>>()
     });

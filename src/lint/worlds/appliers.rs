@@ -70,7 +70,7 @@ pub(in crate::lint) enum Target {
 impl Applier {
     /// Who applies one of the folders that a set of applications leads to.
     pub(super) fn of_set(file: &File, set: &Object, target: Target) -> Self {
-        let keeps = delivery(set).map(|delivery| delivery.keeps.clone()).unwrap_or_default();
+        let keeps = delivery(set).map_or_default(|delivery| delivery.keeps.clone());
         let patches_pods = delivery(set).is_some_and(|delivery| delivery.patches_pods);
         Self {
             place: set.span,

@@ -300,7 +300,7 @@ impl Worlds {
         for file in kustomizations.iter().copied().filter(is_applied) {
             let folder = folder_of(file.source.location());
             managed.insert(folder.to_owned(), file);
-            let names = self.recipes.get(folder).map(|recipe| recipe.names.as_slice()).unwrap_or_default();
+            let names = self.recipes.get(folder).map_or_default(|recipe| recipe.names.as_slice());
             let is_file = |path: &str| !self.recipes.contains_key(path);
             let files = names.iter().filter(|(path, role)| *role == NamedAs::Resource && is_file(path));
             let folders = files.map(|(path, _)| folder_of(path));

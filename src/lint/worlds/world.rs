@@ -141,7 +141,7 @@ fn print<'s>(built: &Built<'s>, text_of: &dyn Fn(Span) -> Option<&'s str>, rende
 
 /// Whether a ConfigMap may tell a program how long to take to stop.
 fn tells_stop_time(root: &Node<'_>) -> bool {
-    let data = root.get("data").map(Node::entries).unwrap_or_default();
+    let data = root.get("data").map_or_default(Node::entries);
     let tells = |text: &str| model::tells_stop_time(text);
     data.iter().any(|entry| tells(&entry.key) || entry.value.scalar().is_some_and(|text| tells(text)))
 }

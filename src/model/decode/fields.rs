@@ -94,11 +94,11 @@ impl<'r, 't> Fields<'r, 't> {
     }
 
     pub(in crate::model) fn labels(&self, name: &str) -> Labels {
-        self.get(name).map(|at| self.reader.labels(at)).unwrap_or_default()
+        self.get(name).map_or_default(|at| self.reader.labels(at))
     }
 
     pub(in crate::model) fn items(&self, name: &str) -> Vec<At<'t>> {
-        self.get(name).map(|at| self.reader.items(at)).unwrap_or_default()
+        self.get(name).map_or_default(|at| self.reader.items(at))
     }
 
     /// A mapping's fields.

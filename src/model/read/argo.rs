@@ -24,7 +24,7 @@ pub(super) fn canary(fields: &Fields<'_, '_>) -> Canary {
         scale_down_delay_seconds: fields.int("scaleDownDelaySeconds"),
         dynamic_stable_scale: fields.boolean("dynamicStableScale"),
         keys: keys(fields),
-        routing: routing.as_ref().map(keys).unwrap_or_default(),
+        routing: routing.as_ref().map_or_default(keys),
         has_subsets: routing
             .and_then(|it| it.get("istio"))
             .is_some_and(|it| it.node.at(&["destinationRule"]).is_some()),
@@ -45,7 +45,7 @@ fn step(fields: &Fields<'_, '_>) -> Step {
         bare_pause: fields.get("pause").filter(is_bare).map(|at| at.spanned(at.node.text().to_owned())),
         keys: keys(fields),
         weight: fields.int("setWeight"),
-        duration: duration.map(|pause| pause.text("duration")).unwrap_or_default(),
+        duration: duration.map_or_default(|pause| pause.text("duration")),
     }
 }
 

@@ -121,7 +121,7 @@ fn destination(object: &Fields<'_, '_>, spec: &Fields<'_, '_>, by_name: bool) ->
 /// How the applications of an `ApplicationSet` are applied. The folders are found by its generators.
 pub(super) fn argo_set(object: &Fields<'_, '_>) -> Delivery {
     let template = object.fields("spec", &CUSTOM).and_then(|spec| spec.fields("template", &CUSTOM));
-    Delivery { folders: Vec::new(), ..template.map(|template| argo(&template)).unwrap_or_default() }
+    Delivery { folders: Vec::new(), ..template.map_or_default(|template| argo(&template)) }
 }
 
 /// The entries of `ignoreDifferences` for the number of replicas. Unless told to respect them, a sync writes it all the same.

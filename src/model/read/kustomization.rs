@@ -39,6 +39,6 @@ fn image(fields: &Fields<'_, '_>) -> SetImage {
 pub(super) fn patch(fields: &Fields<'_, '_>) -> Option<InlinePatch> {
     let Field::Set(patch) = fields.text("patch") else { return None };
     let target = fields.fields("target", &CUSTOM);
-    let text = |name| target.as_ref().map(|target| target.text(name)).unwrap_or_default();
+    let text = |name| target.as_ref().map_or_default(|target| target.text(name));
     Some(InlinePatch { kind: text("kind"), name: text("name"), patch })
 }

@@ -30,7 +30,7 @@ pub(super) fn template(parent: &Fields<'_, '_>) -> Option<PodTemplate> {
         block: fields.place(),
         labels: labels("labels"),
         annotations: labels("annotations"),
-        spec: fields.get("spec").map(|at| pod_spec(fields.reader(), at)).unwrap_or_default(),
+        spec: fields.get("spec").map_or_default(|at| pod_spec(fields.reader(), at)),
     })
 }
 
@@ -81,16 +81,16 @@ pub(super) fn pod_spec(reader: &Reader, at: At<'_>) -> PodSpec {
         hostname: fields.filled("hostname"),
         node_name: fields.filled("nodeName"),
         node_selector: fields.labels("nodeSelector"),
-        node_terms: nodes.as_ref().map(node_terms).unwrap_or_default(),
-        node_wishes: nodes.as_ref().map(node_wishes).unwrap_or_default(),
-        affinity: affinity.as_ref().map(pod_affinity).unwrap_or_default(),
+        node_terms: nodes.as_ref().map_or_default(node_terms),
+        node_wishes: nodes.as_ref().map_or_default(node_wishes),
+        affinity: affinity.as_ref().map_or_default(pod_affinity),
         spread: fields.each("topologySpreadConstraints", &SPREAD).iter().map(spread).collect(),
         readiness_gates: fields
             .each("readinessGates", &READINESS_GATE)
             .iter()
             .map(|fields| fields.text("conditionType"))
             .collect(),
-        os: fields.fields("os", &POD_OS).map(|fields| fields.text("name")).unwrap_or_default(),
+        os: fields.fields("os", &POD_OS).map_or_default(|fields| fields.text("name")),
         claims: volumes.iter().filter_map(claim).collect(),
         config_maps: volumes.iter().flat_map(config_volumes).collect(),
         has_open_volumes: fields
@@ -103,7 +103,7 @@ pub(super) fn pod_spec(reader: &Reader, at: At<'_>) -> PodSpec {
         has_volume_group: security(at.node, "fsGroup").is_some(),
         local_storage: volumes.iter().any(is_local),
         tolerations: tolerations.iter().map(toleration).collect(),
-        requests: fields.fields("resources", &RESOURCES).as_ref().map(requests).unwrap_or_default(),
+        requests: fields.fields("resources", &RESOURCES).as_ref().map_or_default(requests),
     }
 }
 
@@ -150,9 +150,9 @@ fn container(fields: &Fields<'_, '_>, pod: Node<'_>) -> Container {
         volumes: ["volumeMounts", "volumeDevices"].iter().flat_map(|list| named(fields, list, &["name"])).collect(),
         settings: SETTINGS.iter().flat_map(|(list, path)| named(fields, list, path)).collect(),
         config_env: fields.each("envFrom", &CUSTOM).iter().filter_map(config_env).collect(),
-        devices: resources.as_ref().map(devices).unwrap_or_default(),
-        requests: resources.as_ref().map(requests).unwrap_or_default(),
-        limits: resources.as_ref().map(limits).unwrap_or_default(),
+        devices: resources.as_ref().map_or_default(devices),
+        requests: resources.as_ref().map_or_default(requests),
+        limits: resources.as_ref().map_or_default(limits),
         has_unknown_resources: fields.get("resources").is_some_and(|at| has_unknown_amount(at.node)),
         overrun: resources.as_ref().and_then(overrun),
     }
@@ -243,7 +243,7 @@ fn named(fields: &Fields<'_, '_>, list: &str, path: &[&str]) -> Vec<Spanned<Stri
         let is_known = !name.is_empty() && !placeholder::in_text(name);
         is_known.then(|| At::entry(&entry).spanned(name.to_owned()))
     };
-    fields.get(list).map(|at| at.node.items().filter_map(name).collect()).unwrap_or_default()
+    fields.get(list).map_or_default(|at| at.node.items().filter_map(name).collect())
 }
 
 fn env_var(fields: &Fields<'_, '_>) -> Option<EnvVar> {
@@ -342,7 +342,7 @@ fn container_port(fields: &Fields<'_, '_>) -> ContainerPort {
 }
 
 fn node_terms(affinity: &Fields<'_, '_>) -> Vec<Vec<Expression>> {
-    affinity.fields(REQUIRED, &NODE_SELECTOR).as_ref().map(node_selector_terms).unwrap_or_default()
+    affinity.fields(REQUIRED, &NODE_SELECTOR).as_ref().map_or_default(node_selector_terms)
 }
 
 fn node_wishes(affinity: &Fields<'_, '_>) -> Vec<(i64, Vec<Expression>)> {

@@ -35,7 +35,7 @@ pub(super) fn horizontal(object: &Fields<'_, '_>, metadata: &Metadata, api_versi
     if let Some(spec) = &spec {
         spec.hold(&["targetCPUUtilizationPercentage"], &[]);
     }
-    let int = |name| spec.as_ref().map(|spec| spec.int(name)).unwrap_or_default();
+    let int = |name| spec.as_ref().map_or_default(|spec| spec.int(name));
     Autoscaler {
         kind: AutoscalerKind::Horizontal,
         min: int("minReplicas"),
@@ -70,7 +70,7 @@ fn measures_only_pods(spec: &Fields<'_, '_>, metadata: &Metadata) -> bool {
 
 pub(super) fn scaled_object(object: &Fields<'_, '_>) -> Autoscaler {
     let spec = object.fields("spec", &CUSTOM);
-    let int = |name| spec.as_ref().map(|spec| spec.int(name)).unwrap_or_default();
+    let int = |name| spec.as_ref().map_or_default(|spec| spec.int(name));
     let advanced = spec.as_ref().and_then(|spec| spec.get("advanced"));
     let policy =
         advanced.and_then(|it| it.node.at(&["horizontalPodAutoscalerConfig", "behavior", "scaleDown", "selectPolicy"]));
@@ -79,13 +79,7 @@ pub(super) fn scaled_object(object: &Fields<'_, '_>) -> Autoscaler {
         min: int("minReplicaCount"),
         max: int("maxReplicaCount"),
         idle: int("idleReplicaCount"),
-        triggers: spec
-            .as_ref()
-            .map(|spec| spec.each("triggers", &CUSTOM))
-            .unwrap_or_default()
-            .iter()
-            .map(trigger)
-            .collect(),
+        triggers: spec.as_ref().map_or_default(|spec| spec.each("triggers", &CUSTOM)).iter().map(trigger).collect(),
         only_grows: policy.is_some_and(|it| it.as_str() == Some("Disabled")),
         measures_only_pods: false,
         old_target: None,
@@ -114,7 +108,7 @@ fn trigger(fields: &Fields<'_, '_>) -> Trigger {
 pub(super) fn http_scaled_object(object: &Fields<'_, '_>, metadata: &Metadata) -> Autoscaler {
     let spec = object.fields("spec", &CUSTOM);
     let replicas = spec.as_ref().and_then(|spec| spec.fields("replicas", &CUSTOM));
-    let int = |name| replicas.as_ref().map(|replicas| replicas.int(name)).unwrap_or_default();
+    let int = |name| replicas.as_ref().map_or_default(|replicas| replicas.int(name));
     // It only routes where somebody writes the ScaledObject by hand.
     let scales = metadata.annotations.value("httpscaledobject.keda.sh/skip-scaledobject-creation") != Some("true");
     let target = spec.as_ref().filter(|_| scales).and_then(|spec| target_ref(spec, "scaleTargetRef", &CUSTOM));
@@ -136,15 +130,15 @@ pub(super) fn vertical(object: &Fields<'_, '_>) -> VerticalAutoscaler {
     let spec = object.fields("spec", &CUSTOM);
     let policy = spec.as_ref().and_then(|spec| spec.fields("updatePolicy", &CUSTOM));
     let resources = spec.as_ref().and_then(|spec| spec.fields("resourcePolicy", &CUSTOM));
-    let containers = resources.map(|it| it.each("containerPolicies", &CUSTOM)).unwrap_or_default();
+    let containers = resources.map_or_default(|it| it.each("containerPolicies", &CUSTOM));
     let has = |policy: &Fields<'_, '_>, name, value: &str| policy.text(name).known().is_some_and(|it| it == value);
     VerticalAutoscaler {
         is_off: containers.iter().any(|it| has(it, "containerName", "*"))
             && containers.iter().all(|it| has(it, "mode", "Off")),
         target: spec.as_ref().and_then(|spec| target_ref(spec, "targetRef", &CUSTOM)),
         policy: policy.as_ref().map(Fields::place),
-        update_mode: policy.as_ref().map(|policy| policy.text("updateMode")).unwrap_or_default(),
-        min_replicas: policy.as_ref().map(|policy| policy.int("minReplicas")).unwrap_or_default(),
+        update_mode: policy.as_ref().map_or_default(|policy| policy.text("updateMode")),
+        min_replicas: policy.as_ref().map_or_default(|policy| policy.int("minReplicas")),
     }
 }
 

@@ -15,10 +15,10 @@ use crate::yaml::Value;
 
 pub(super) fn service(object: &Fields<'_, '_>) -> Service {
     let spec = object.fields("spec", &SERVICE);
-    let text = |name| spec.as_ref().map(|spec| spec.text(name)).unwrap_or_default();
+    let text = |name| spec.as_ref().map_or_default(|spec| spec.text(name));
     let has = |name| spec.as_ref().is_some_and(|spec| spec.get(name).is_some());
     let selector = spec.as_ref().and_then(|spec| plain_selector(spec, "selector"));
-    let ports = spec.as_ref().map(|spec| spec.each("ports", &SERVICE_PORT)).unwrap_or_default();
+    let ports = spec.as_ref().map_or_default(|spec| spec.each("ports", &SERVICE_PORT));
     if let Some(spec) = &spec {
         spec.hold(&["healthCheckNodePort"], &["allocateLoadBalancerNodePorts"]);
         for name in ["externalIPs", "loadBalancerSourceRanges"] {
@@ -32,7 +32,7 @@ pub(super) fn service(object: &Fields<'_, '_>) -> Service {
         has_external_ips: has("externalIPs"),
         kind: text("type").unless_empty(),
         cluster_ip: text("clusterIP"),
-        publish_not_ready: spec.as_ref().map(|spec| spec.boolean("publishNotReadyAddresses")).unwrap_or_default(),
+        publish_not_ready: spec.as_ref().map_or_default(|spec| spec.boolean("publishNotReadyAddresses")),
         external_traffic_policy: text("externalTrafficPolicy"),
         internal_traffic_policy: text("internalTrafficPolicy"),
         spec: spec.map(|spec| spec.place()),
@@ -137,7 +137,7 @@ fn gateway_reference(fields: &Fields<'_, '_>) -> Option<GatewayReference> {
 }
 
 pub(super) fn gateway(object: &Fields<'_, '_>) -> Gateway {
-    Gateway { class: object.fields("spec", &CUSTOM).map(|spec| spec.text("gatewayClassName")).unwrap_or_default() }
+    Gateway { class: object.fields("spec", &CUSTOM).map_or_default(|spec| spec.text("gatewayClassName")) }
 }
 
 /// OpenShift's Route.
@@ -147,7 +147,7 @@ pub(super) fn openshift_route(object: &Fields<'_, '_>) -> Route {
     };
     let references = spec.fields("to", &CUSTOM).into_iter().chain(spec.each("alternateBackends", &CUSTOM));
     let backends = references.filter_map(|fields| service_reference(&fields)).collect();
-    let pod_port = spec.fields("port", &CUSTOM).map(|port| port.port("targetPort")).unwrap_or_default();
+    let pod_port = spec.fields("port", &CUSTOM).map_or_default(|port| port.port("targetPort"));
     let hosts = spec.text("host").known().cloned().into_iter().collect();
     Route { backends, hosts, pod_port, ..Route::default() }
 }
@@ -228,16 +228,16 @@ pub(super) fn claim(object: &Fields<'_, '_>) -> PersistentVolumeClaim {
     let spec = object.fields("spec", &CLAIM);
     spec.iter().for_each(Fields::hold_amounts);
     PersistentVolumeClaim {
-        access_modes: spec.as_ref().map(|spec| spec.texts("accessModes")).unwrap_or_default(),
+        access_modes: spec.as_ref().map_or_default(|spec| spec.texts("accessModes")),
         storage_class: class_of(object, spec.as_ref()),
-        volume: spec.map(|spec| spec.filled("volumeName")).unwrap_or_default(),
+        volume: spec.map_or_default(|spec| spec.filled("volumeName")),
     }
 }
 
 /// The storage class of a claim or a volume. The old annotation counts before the field.
 /// Source: kubernetes `component-helpers/storage/volume/helpers.go`, `GetPersistentVolumeClaimClass`.
 pub(super) fn class_of(object: &Fields<'_, '_>, spec: Option<&Fields<'_, '_>>) -> Field<String> {
-    let written = spec.map(|spec| spec.text("storageClassName")).unwrap_or_default();
+    let written = spec.map_or_default(|spec| spec.text("storageClassName"));
     let annotated = || {
         let annotations = object.get("metadata")?.node.get("annotations")?.value;
         let entry = annotations.get("volume.beta.kubernetes.io/storage-class")?;
@@ -260,7 +260,7 @@ pub(super) fn volume(object: &Fields<'_, '_>) -> PersistentVolume {
         kept_for: claim.and_then(|it| Some((it.text("name").known()?.clone(), it.text("namespace").known().cloned()))),
         of_node,
         of_network,
-        node_terms: affinity.as_ref().map(node_selector_terms).unwrap_or_default(),
+        node_terms: affinity.as_ref().map_or_default(node_selector_terms),
         storage_class: class_of(object, spec.as_ref()),
     }
 }
@@ -277,6 +277,6 @@ pub(super) fn service_monitor(object: &Fields<'_, '_>) -> ServiceMonitor {
 
 pub(super) fn api_service(object: &Fields<'_, '_>) -> ApiService {
     let service = object.fields("spec", &CUSTOM).and_then(|spec| spec.fields("service", &CUSTOM));
-    let text = |name| service.as_ref().map(|service| service.text(name)).unwrap_or_default();
+    let text = |name| service.as_ref().map_or_default(|service| service.text(name));
     ApiService { service: text("name"), namespace: text("namespace") }
 }

@@ -11,7 +11,7 @@ pub(super) fn webhooks(object: &Fields<'_, '_>) -> Vec<Webhook> {
 
 fn webhook(fields: &Fields<'_, '_>) -> Webhook {
     let client = fields.fields("clientConfig", &CUSTOM).and_then(|client| client.fields("service", &CUSTOM));
-    let text = |name| client.as_ref().map(|service| service.text(name)).unwrap_or_default();
+    let text = |name| client.as_ref().map_or_default(|service| service.text(name));
     Webhook {
         place: fields.place(),
         name: fields.text("name"),

@@ -157,7 +157,7 @@ fn has_hooks(strategy: &Fields<'_, '_>) -> bool {
 fn first_ordinal(spec: &Fields<'_, '_>) -> Field<i64> {
     match spec.items("reserveOrdinals").first() {
         Some(left_out) => Field::Unknown(left_out.place()),
-        None => spec.fields("ordinals", &CUSTOM).map(|fields| fields.int("start")).unwrap_or_default(),
+        None => spec.fields("ordinals", &CUSTOM).map_or_default(|fields| fields.int("start")),
     }
 }
 
@@ -301,7 +301,7 @@ fn paused(kind: WorkloadKind, spec: &Fields<'_, '_>) -> Field<bool> {
         }
         _ => None,
     };
-    inside.map(|fields| fields.boolean("paused")).unwrap_or_default()
+    inside.map_or_default(|fields| fields.boolean("paused"))
 }
 
 fn replaces_ended(job: &Fields<'_, '_>) -> bool {

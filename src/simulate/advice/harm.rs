@@ -44,7 +44,7 @@ impl Adviser<'_> {
                 let webhook = found.as_ref().map_or("", |(webhook, _)| webhook.as_str());
                 let once = if ready.before == 1 { "its only pod is gone" } else { "all its pods are gone" };
                 let what = format!("once {once}, webhook `{webhook}` refuses every new pod, also its own");
-                lost.push(item(what, found.map(|(_, advice)| advice).unwrap_or_default(), "webhook-blocks-itself"));
+                lost.push(item(what, found.map_or_default(|(_, advice)| advice), "webhook-blocks-itself"));
             } else if let Some(homeless) = play.last.homeless.get(&id) {
                 let (advice, rule) = self.room_for(id, &homeless.why);
                 let is_lost = homeless.why.contains(&Why::Volume) && workload.needs.own_volumes.contains(&Reach::Node);

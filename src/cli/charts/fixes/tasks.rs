@@ -108,7 +108,7 @@ impl Workshop<'_> {
                 self.titles.get(*run).and_then(|title| self.renderings.iter().find(|one| one.name == *title));
             let text = rendering.map_or("", |rendering| rendering.text.as_str());
             let wishes: Vec<Wish<'_>> = fields.iter().map(|(_, change, edits)| Wish { change, edits }).collect();
-            let ways = self.run(*run, &self.plan.texts).map(|run| run.ways(text, &wishes)).unwrap_or_default();
+            let ways = self.run(*run, &self.plan.texts).map_or_default(|run| run.ways(text, &wishes));
             let propose = |((ways, wish), (finding, ..)): ((Vec<Remedy>, &Wish<'_>), &Wanted)| {
                 let (by_values, in_template): (Vec<_>, Vec<_>) =
                     ways.into_iter().partition(|way| matches!(way, Remedy::Values(_)));
