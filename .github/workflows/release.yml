@@ -76,7 +76,7 @@ jobs:
           [[ $RUNNER_OS != Linux ]] || set -- "$@" --compatibility manylinux2014 musllinux_1_1
           maturin build "$@"
         env:
-          MATURIN: 1.16.0
+          MATURIN: 1.17.3
       - uses: actions/upload-artifact@043fb46d1a93c77aae656e7c1c64a875d1fc6a0a # v7.0.1
         with:
           name: built-${{ matrix.target }}
@@ -100,6 +100,10 @@ jobs:
           pattern: built-*
           path: built
           merge-multiple: true
+      - uses: actions/setup-node@53b83947a5a98c8d113130e565377fae1a50d02f # v6.3.0
+        with:
+          node-version: 26
+          package-manager-cache: false
       - name: archives
         run: |
           for program in built/programs/*/*; do
@@ -195,7 +199,7 @@ jobs:
           path: npm
       - uses: actions/setup-node@53b83947a5a98c8d113130e565377fae1a50d02f # v6.3.0
         with:
-          node-version: 24
+          node-version: 26
           registry-url: https://registry.npmjs.org
           package-manager-cache: false
       - run: npm publish --provenance --access public ./npm/lameduck-*.tgz
