@@ -251,7 +251,7 @@ pub fn to_json<'n, 's: 'n>(roots: impl Iterator<Item = &'n Node<'s>>, line: Opti
     text
 }
 
-fn json(node: &Node<'_>) -> serde_json::Value {
+pub(super) fn json(node: &Node<'_>) -> serde_json::Value {
     match &node.value {
         Value::Null => serde_json::Value::Null,
         Value::Plain(text) => {

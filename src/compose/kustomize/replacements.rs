@@ -5,6 +5,7 @@ use super::format::{field, help, is_on, items, refused, text};
 use super::object::Object;
 use super::read::{self, Input, Rules};
 use super::select::{self, Selector};
+use crate::compose::print::{self, Look, Printer};
 use crate::compose::value::{Node, Text, Value};
 use crate::model::Problem;
 use crate::source::{SourceId, Span};
@@ -358,7 +359,9 @@ fn set_within_text<'s>(root: &mut Node<'s>, path: &[Part], value: &Node<'s>, opt
     let (outer, inner) = path.split_at(length);
     let Some(node) = find(root, outer) else { return false };
     let (place, text) = (node.place, node.as_str().unwrap_or("").to_owned());
-    let Some(new) = changed_text(&text, inner, value, options) else { return false };
+    let creates = options.is_some_and(|options| is_on(options, "create"));
+    let extended = || creates.then(|| extended_text(&text, inner, value)).flatten();
+    let Some(new) = changed_text(&text, inner, value, options).or_else(extended) else { return false };
     let walk = &mut Walk { create: false, value, place, count: 0, set: &|node| *node = Node::text(new.clone(), place) };
     walk.enter(root, outer);
     walk.count > 0
@@ -387,7 +390,7 @@ fn changed_text(text: &str, path: &[Part], value: &Node<'_>, options: Option<&No
         options
     });
     set(&mut changed, &value, options.as_ref());
-    let is_json = text.trim_start().starts_with(['{', '[']);
+    let is_json = is_json(text);
     let written = match &changed.value {
         Value::Text(text) if is_json || !yaml::is_string(text) || text.contains([':', '#', '"', '\n']) => {
             serde_json::Value::from(text.to_string()).to_string()
@@ -399,11 +402,36 @@ fn changed_text(text: &str, path: &[Part], value: &Node<'_>, options: Option<&No
     if !is_json {
         return Some(new.trim().to_owned());
     }
-    let parsed: serde_json::Value = serde_json::from_str(&new).ok()?;
+    json_like(text, &serde_json::from_str(&new).ok()?)
+}
+
+/// The text with a field more. It is written anew, and loses the comments that the real tool keeps.
+fn extended_text(text: &str, path: &[Part], value: &Node<'_>) -> Option<String> {
+    let mut read = read::documents(Input { source: SourceId::default(), text }, Rules::Resource);
+    let root = read.values.first_mut()?;
+    let value = Node { value: Value::Text(Text::from(value.scalar()?.to_string())), place: root.place };
+    let mut walk = Walk { create: true, value: &value, place: root.place, count: 0, set: &|it| set(it, &value, None) };
+    walk.enter(root, path);
+    if walk.count == 0 {
+        return None;
+    }
+    if is_json(text) {
+        return json_like(text, &print::json(root));
+    }
+    let mut printer = Printer::new(Look::Written, &|_| None);
+    printer.add(root).then(|| printer.finish().0.trim().to_owned())
+}
+
+fn is_json(text: &str) -> bool {
+    text.trim_start().starts_with(['{', '['])
+}
+
+/// A value on one line or on many, as a text has its own.
+fn json_like(text: &str, value: &serde_json::Value) -> Option<String> {
     if text.contains('\n') && text.contains("  ") {
-        serde_json::to_string_pretty(&parsed).ok()
+        serde_json::to_string_pretty(value).ok()
     } else {
-        Some(parsed.to_string())
+        Some(value.to_string())
     }
 }
 
