@@ -291,7 +291,7 @@ fn rename(node: Node<'_>, api_version: &mut Spanned<String>, kind: &mut Spanned<
     // Source: <https://docs.datadoghq.com/software_catalog/service_definitions/v3-0/>
     let is_datadogs = api_version.value == "v3" && kind.value == "service";
     let (meant_version, meant_kind) =
-        served::meant(&api_version.value, &kind.value).filter(|_| is_object && !is_datadogs)?;
+        served::meant(&api_version.value, &kind.value, has_usual_fields(node)).filter(|_| is_object && !is_datadogs)?;
     if super::placeholder::in_text(&api_version.value) || api_version.value.contains("VERSION") {
         return None;
     }
@@ -299,6 +299,14 @@ fn rename(node: Node<'_>, api_version: &mut Spanned<String>, kind: &mut Spanned<
         api_version: std::mem::replace(&mut api_version.value, meant_version.to_owned()),
         kind: std::mem::replace(&mut kind.value, meant_kind.to_owned()),
     }))
+}
+
+/// Whether an object has a field without which a kind of Kubernetes' own is of no use.
+fn has_usual_fields(node: Node<'_>) -> bool {
+    const AT_THE_TOP: &[&str] = &["data", "provisioner", "stringData", "webhooks"];
+    const IN_SPEC: &[&str] =
+        &["accessModes", "containers", "jobTemplate", "rules", "scaleTargetRef", "selector", "template"];
+    AT_THE_TOP.iter().any(|key| node.get(key).is_some()) || IN_SPEC.iter().any(|key| node.at(&["spec", key]).is_some())
 }
 
 /// Who checks a kind's fields, and the names in its spec.

@@ -165,8 +165,8 @@ pub fn served(kind: &str) -> Option<&'static Served> {
 }
 
 /// The version and the kind that were meant by an object's that no API server has ever known; `None` when it may know
-/// them, or when nothing resembles them.
-pub(super) fn meant(api_version: &str, kind: &str) -> Option<(&'static str, &'static str)> {
+/// them, or when nothing resembles them. `has_usual_fields` says whether it is written as Kubernetes' kinds are.
+pub(super) fn meant(api_version: &str, kind: &str, has_usual_fields: bool) -> Option<(&'static str, &'static str)> {
     let group = group_of(api_version);
     if group.contains('.') && !GROUPS.contains(&group) {
         return None;
@@ -175,16 +175,17 @@ pub(super) fn meant(api_version: &str, kind: &str) -> Option<(&'static str, &'st
     let known = served.versions.iter().find(|version| version.name == api_version);
     let version = known.or_else(|| served.versions.first())?;
     let is_wrong = version.name != api_version || served.kind != kind;
-    (is_wrong && !is_of_a_tool(group, served.kind)).then_some((version.name, served.kind))
+    // Tools have a `Service` with ports, too.
+    let is_of_a_tool = (served.kind == "Service" || !has_usual_fields) && is_foreign(group, served.kind);
+    (is_wrong && !is_of_a_tool).then_some((version.name, served.kind))
 }
 
-/// Whether a `Service` has a group that resembles none of Kubernetes' own, and nothing that people write for one: `openslo/v1`.
-fn is_of_a_tool(group: &str, kind: &str) -> bool {
+/// Whether a group resembles none of Kubernetes' own, and nothing that people write for one: `openslo/v1`.
+fn is_foreign(group: &str, kind: &str) -> bool {
     const FOR_CORE: [&str; 5] = ["", "api", "core", "k8s", "kubernetes"];
     let first = |name: &str| lower(name.split(['.', '/']).next().unwrap_or(name));
     let own = SERVED.iter().flat_map(|served| served.versions).map(|version| version.name);
-    kind == "Service"
-        && !group.contains('.')
+    !group.contains('.')
         && own.chain(FOR_CORE).chain([kind]).all(|name| typing_mistakes(&lower(group), &first(name)) > 2)
 }
 
