@@ -37,6 +37,7 @@ impl Cluster<'_> {
             && !is_for_browsers()
             && !is_application()
             || self.is_for_monitor(service)
+            || self.is_for_metrics_of_workers(service)
             || !service.ports.is_empty() && service.ports.iter().all(|port| self.is_scraped(service, port))
     }
 
@@ -114,6 +115,19 @@ impl Cluster<'_> {
             && behind.peek().is_some()
             && behind.all(says_nothing)
             && self.is_only_monitored(service, port)
+    }
+
+    /// Whether a Service that nobody calls is called after workers, leads to such, and has its only port scraped.
+    fn is_for_metrics_of_workers(&self, service: Of<'_, Service>) -> bool {
+        let [port] = service.ports.as_slice() else { return false };
+        let works = |it| self.queue_of(it).is_some() || self.containers(it).any(|own| self.worker_word(own).is_some());
+        let mut behind = self.workloads_of_service(service).peekable();
+        is_called_a_worker(service.object.name())
+            && is_annotated(service, port)
+            && self.is_inside(service)
+            && behind.peek().is_some()
+            && behind.all(works)
+            && !self.is_called(service)
     }
 
     /// Whether a ServiceMonitor reads a port, and no container is told the name of its Service.
@@ -195,11 +209,7 @@ impl Cluster<'_> {
         if for_clients || service.ports.len() == 1 && is_way_in() && !self.is_called_for_metrics(service) {
             return false;
         }
-        let annotations = &service.object.metadata.annotations;
         let target = port.target_port();
-        let annotated = annotations.value("prometheus.io/port").and_then(|port| port.parse::<i64>().ok());
-        let by_annotation = annotations.value("prometheus.io/scrape") == Some("true")
-            && annotated.is_some_and(|wanted| number(port) == Some(wanted) || target == Some(PortRef::Number(wanted)));
         let is_meant = |monitor: &ServiceMonitor| {
             let is_target = |it: &PortRef| matches!(it, PortRef::Number(number) if !USUAL.contains(number));
             !name.is_empty() && monitor.ports.iter().any(|port| port == name)
@@ -207,7 +217,7 @@ impl Cluster<'_> {
                     .as_ref()
                     .is_some_and(|it| is_target(it) && monitor.targets.contains(it) && !self.is_called(service))
         };
-        by_annotation || self.monitors_of(service).any(is_meant) || self.leads_to_insiders(service, port)
+        is_annotated(service, port) || self.monitors_of(service).any(is_meant) || self.leads_to_insiders(service, port)
     }
 
     /// Whether a number of the exporters' range is the only port of a Service before no exporter: applications take these, too.
@@ -257,6 +267,14 @@ impl ContainerRef<'_> {
     pub fn only_has_metrics(&self) -> bool {
         !self.ports.is_empty() && self.ports.iter().all(|port| port.name.known().is_some_and(|it| is_for_metrics(it)))
     }
+}
+
+/// Whether the annotations of a Service have Prometheus read one of its ports.
+fn is_annotated(service: Of<'_, Service>, port: &ServicePort) -> bool {
+    let annotations = &service.object.metadata.annotations;
+    let wanted = annotations.value("prometheus.io/port").and_then(|port| port.parse::<i64>().ok());
+    annotations.value("prometheus.io/scrape") == Some("true")
+        && wanted.is_some_and(|it| port.port.known() == Some(&it) || port.target_port() == Some(PortRef::Number(it)))
 }
 
 /// Whether a Service or a port, by its name, is there for whoever collects metrics: `redis-exporter`.
