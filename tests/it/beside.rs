@@ -650,7 +650,9 @@ fn beside_argo_cd_only_a_pipeline_is_known_to_build_without_the_option() {
             ("order.yaml", order),
             (file, "run: kubectl apply -k prod\n"),
         ];
-        assert_eq!(first_finding("kustomization-refused", &files)["severity"], severity, "{file}");
+        let finding = first_finding("kustomization-refused", &files);
+        assert_eq!(finding["severity"], severity, "{file}");
+        assert_eq!(finding["help"].as_str().unwrap().contains("`ship.yml` has it built"), severity == "error");
     }
 }
 

@@ -548,3 +548,17 @@ fn a_token_that_looks_like_a_comment_may_be_several_pods() {
         assert_eq!(blocks(&project), still, "{pods}");
     }
 }
+
+#[test]
+fn releases_may_be_pinned_to_different_nodes() {
+    let Some((project, write)) = begin_chart("charts/web") else { return };
+    let pinned = "      nodeSelector: {kubernetes.io/hostname: {{ .Values.node }} }\n      containers:";
+    write("charts/web/templates/web.yaml", &web_with("").replace("      containers:", pinned));
+    write("charts/web/values.yaml", "node: east\n");
+    for (node, differs) in [("east", false), ("west", true)] {
+        write("charts/web/values-prod.yaml", &format!("node: {node}\n"));
+        let report = report(project.path(), &["--isolated", "--select", "pinned-to-node"]);
+        let message = report["diagnostics"][0]["message"].as_str().unwrap();
+        assert_eq!(message.contains("another node"), differs, "{message}");
+    }
+}

@@ -69,6 +69,9 @@ impl Project<'_> {
             if other.rule.id == "spread-selector-mismatch" && !is_template {
                 variants::mind_labels(&mut other.finding, &diagnostic.finding);
             }
+            if other.rule.id == "pinned-to-node" {
+                variants::mind_nodes(&mut other.finding, &diagnostic.finding);
+            }
             other.finding.repair = agreed(other.finding.repair.take(), diagnostic.finding.repair.as_ref());
             // Each release of a chart may have a namespace of its own.
             let is_namesake =

@@ -129,6 +129,16 @@ pub(super) fn mind_labels(first: &mut Finding, later: &Finding) {
     }
 }
 
+/// Says so where another build is pinned to another node, whose name is the last in its message. Other names that differ, as
+/// by a prefix, still mean the same.
+pub(super) fn mind_nodes(first: &mut Finding, later: &Finding) {
+    const OTHERS: &str = "; some of these name another node";
+    let node = |message| str::rsplit(message, '`').nth(1);
+    if node(&first.message) != node(&later.message) && !first.message.contains(OTHERS) {
+        first.message.push_str(OTHERS);
+    }
+}
+
 /// Adds to the help of a finding where its way is not to be gone: the same line has other help there, and no repair, or it
 /// counts there, too, and takes another step.
 pub(super) fn heed((first, of_first): (&mut Finding, &Built), (later, of_later): (&Finding, &Built)) {

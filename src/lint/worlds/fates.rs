@@ -63,9 +63,10 @@ impl Worlds {
             } else if self.is_never_built(world, calls) {
                 beside.extend(problems.map(|problem| of_nobody(problem, "Argo CD reads this folder file by file")));
             } else {
-                let is_plain = LazyCell::new(|| self.is_for_kubectl(world, calls));
+                let plain = LazyCell::new(|| self.plain_call(world, calls));
                 let as_it_counts = |problem: &Problem| {
-                    if problem.message == OUTSIDE && *is_plain { without_option(problem) } else { problem.clone() }
+                    let call = (problem.message == OUTSIDE).then(|| plain.as_ref()).flatten();
+                    call.map_or_else(|| problem.clone(), |call| without_option(problem, call))
                 };
                 let is_dropped = |problem: &&Problem| self.is_setting_of_flux(problem, world, kustomizations);
                 let (dropped, problems): (Vec<&Problem>, Vec<&Problem>) = problems.partition(is_dropped);
@@ -176,18 +177,17 @@ impl Worlds {
         folder.is_some_and(|it| self.is_read_as_files(it) && !Called::new(&calls(it), &self.recipes).has(it))
     }
 
-    /// Whether somebody is told to build a folder without options. Beside Flux or Argo CD, which may have them, only a
-    /// pipeline is known to do so.
-    fn is_for_kubectl(&self, world: &World, calls: Calls<'_>) -> bool {
-        world.folder.as_ref().is_some_and(|folder| {
-            let is_run = |call: &Call| {
-                up_from(folder)
-                    .any(|top| call.file.strip_prefix(top).is_some_and(|it| is_pipeline(it.trim_start_matches('/'))))
-            };
-            let counts = |call: &Call| call.is_plain && (self.orders.is_empty() || is_run(call));
-            let plain: Vec<Call> = calls(folder).into_iter().filter(counts).collect();
-            Called::new(&plain, &self.recipes).has(folder)
-        })
+    /// What says to build a folder without options. Beside Flux or Argo CD, which may have them, only a pipeline is known to
+    /// do so.
+    fn plain_call(&self, world: &World, calls: Calls<'_>) -> Option<Call> {
+        let folder = world.folder.as_ref()?;
+        let is_run = |call: &Call| {
+            up_from(folder)
+                .any(|top| call.file.strip_prefix(top).is_some_and(|it| is_pipeline(it.trim_start_matches('/'))))
+        };
+        let counts = |call: &Call| call.is_plain && (self.orders.is_empty() || is_run(call));
+        let builds = |call: &Call| Called::new(std::slice::from_ref(call), &self.recipes).has(folder);
+        calls(folder).into_iter().filter(counts).filter(builds).min_by(|one, other| one.file.cmp(&other.file))
     }
 
     /// Who applies what, as far as that changes what is said.
@@ -401,9 +401,12 @@ fn dropped_by_flux(problem: &Problem) -> Problem {
 }
 
 /// What is wrong with a file outside of the folder where no option lets it pass.
-fn without_option(problem: &Problem) -> Problem {
-    let help = "move it here, or name a folder with a kustomization of its own: it is built without `--load-restrictor`, and `kubectl apply -k` has no option for it";
-    Problem { kind: ProblemKind::Missing, help: Some(help.to_owned()), ..problem.clone() }
+fn without_option(problem: &Problem, call: &Call) -> Problem {
+    let name = call.file.rsplit('/').next().unwrap_or(&call.file);
+    let help = format!(
+        "move it here, or name a folder with a kustomization of its own: `{name}` has it built without `--load-restrictor`, and `kubectl apply -k` has no option for it"
+    );
+    Problem { kind: ProblemKind::Missing, help: Some(help), ..problem.clone() }
 }
 
 /// A message up to the first name in it.
