@@ -56,27 +56,24 @@ impl Merge<'_> {
             return;
         }
         let is_of_kind = |object: &&Object<'_>| kind.is_empty() || object.kind() == kind;
-        let alike = objects.iter().filter(is_of_kind).find(|object| object.is_or_was(name));
+        let called = |name: &str| objects.iter().filter(is_of_kind).find(|object| object.is_or_was(name));
+        let names = || objects.iter().filter(is_of_kind).map(Object::name);
         let [prefix, suffix] = how.affixes;
         let bare = name.strip_prefix(prefix).and_then(|rest| rest.strip_suffix(suffix));
         let near = || {
-            let names = || objects.iter().filter(is_of_kind).map(Object::name);
             let near = names().find(|it| Some(*it) == bare).or_else(|| near::nearest_object(name, names()))?;
             let mut meant = objects.iter().filter(is_of_kind).filter(|object| object.name() == near);
             meant.any(|object| fits(object, patch)).then_some(near)
         };
         // Whether another item of `patches` misses its object, too, and comes as near.
         let is_astray = |item: &Node<'_>, near: &str| {
-            let theirs = |key| field(item, "target").and_then(|target| format::text(target, key));
-            let all = || objects.iter().filter(is_of_kind);
-            theirs("name").filter(|other| *other != name && theirs("kind").unwrap_or("") == kind).is_some_and(|other| {
-                !all().any(|it| it.is_or_was(other))
-                    && near::nearest_object(other, all().map(Object::name)) == Some(near)
-            })
+            let other =
+                of_target(item, "name").filter(|it| *it != name && of_target(item, "kind").unwrap_or("") == kind);
+            other.is_some_and(|it| called(it).is_none() && near::nearest_object(it, names()) == Some(near))
         };
         // With something else of its name, it is missing.
         let is_missing = || is_of_pods && objects.iter().any(|it| it.is_or_was(name));
-        self.problems.push(match alike {
+        self.problems.push(match called(name) {
             Some(other) => {
                 let key = selector.unlike(other);
                 let related = Some((other.place(), format!("it has another {key}")));
@@ -111,7 +108,7 @@ impl Merge<'_> {
                             );
                             help(Problem { related, ..problem }, step)
                         }
-                        None if bare != Some(near) && how.all.iter().any(|item| is_for(item, near)) => {
+                        None if bare != Some(near) && how.all.iter().any(|item| of_target(item, "name") == Some(near)) => {
                             let step = format!("remove the patch: `{near}` comes nearest, and has one of its own");
                             let is_slip = strsim::osa_distance(name, near) <= 1;
                             let kind = if is_slip || is_missing() { problem.kind } else { ProblemKind::LeftOver };
@@ -182,9 +179,9 @@ pub(super) fn of_same_makers<'o, 's>(
     objects.iter().filter(is_theirs).find(|object| object.is_or_was(name)).filter(|_| is_custom(group_of(version)))
 }
 
-/// Whether an item of `patches` names an object.
-fn is_for(item: &Node<'_>, name: &str) -> bool {
-    field(item, "target").is_some_and(|target| format::text(target, "name") == Some(name))
+/// What the target of an item of `patches` says by a key.
+fn of_target<'n>(item: &'n Node<'_>, key: &str) -> Option<&'n str> {
+    format::text(field(item, "target")?, key)
 }
 
 /// Whether a patch writes to `spec.selector`.
