@@ -44,7 +44,7 @@ pub(super) fn settle<'f>(diagnostics: &mut [Diagnostic], file: impl Fn(SourceId)
             }
             "grace-period-not-positive" => {
                 let says_so = |text: &str| {
-                    (has_any(text, DEAF) || has_any(text, CRASHING))
+                    (has_any(text, DEAF) || has_any(text, PRETENDING) && has_any(text, CRASHES))
                         && !has_any(text, &[" if ", " until ", " when ", "forever", "hook", "prestop"])
                 };
                 keys.chain([&place]).find_map(|at| reason_at(file(at.source)?, *at, &says_so))
@@ -189,6 +189,7 @@ fn declines_hook(file: &File, place: Span) -> bool {
         "no prestop is needed",
         "no prestop is required",
         "no prestop needed",
+        "process, not a prestop",
         "prestop is not needed",
     ];
     /// How many lines a pod has at most.
@@ -245,7 +246,8 @@ const AT_ONCE: &[&str] =
 const DEAF: &[&str] = &["ignores sigterm", "not handle sigterm", "n't handle sigterm", "not respond to sigterm"];
 
 /// Words of whoever wants a deleted pod to end as in a crash.
-const CRASHING: &[&str] = &["model abrupt", "simulate", "simulating"];
+const PRETENDING: &[&str] = &["model", "simulat"];
+const CRASHES: &[&str] = &["abrupt", "crash", "sudden"];
 
 /// Words of whoever knows that nothing answers at a port.
 const CLOSED: &[&str] = &["is not open", "is closed", "closed port", "no such port", "port does not exist"];
