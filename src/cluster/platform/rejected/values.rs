@@ -3,7 +3,7 @@
 //! Source: kubernetes `pkg/apis/core/validation/validation.go` and `pkg/apis/apps/validation/validation.go`.
 
 use crate::cluster::WorkloadRef;
-use crate::model::{Container, Field, PodSpec, Probe, SpreadConstraint, typing_mistakes};
+use crate::model::{Container, Field, PodSpec, Probe, SpreadConstraint, WorkloadKind, typing_mistakes};
 use crate::source::Span;
 
 /// A value that no API server takes.
@@ -22,6 +22,11 @@ pub(super) fn invalid(workload: WorkloadRef<'_>, spec: &PodSpec) -> Vec<Invalid>
         below("minReadySeconds", &workload.min_ready_seconds, 0).filter(|_| !workload.is_job()),
         slip("podManagementPolicy", &workload.pod_management_policy, &["OrderedReady", "Parallel"])
             .filter(|_| workload.is_stateful()),
+        workload.selector.as_ref().filter(|_| workload.kind == WorkloadKind::CronJob).map(|selector| Invalid {
+            place: selector.place(),
+            why: "the template of its Jobs may have no `selector`".to_owned(),
+            help: "remove `selector`, and `manualSelector` with it: each Job gets one of its own".to_owned(),
+        }),
     ];
     let containers = spec.containers.iter().chain(&spec.init_containers);
     let others = spec.spread.iter().flat_map(of_constraint).chain(containers.flat_map(of_container));
