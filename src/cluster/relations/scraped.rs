@@ -120,7 +120,7 @@ impl Cluster<'_> {
     /// Whether a Service that nobody calls is called after workers, leads to such, and has its only port scraped.
     fn is_for_metrics_of_workers(&self, service: Of<'_, Service>) -> bool {
         let [port] = service.ports.as_slice() else { return false };
-        let works = |it| self.queue_of(it).is_some() || self.containers(it).any(|own| self.worker_word(own).is_some());
+        let works = |it| self.containers(it).any(|own| self.worker_word(own).is_some());
         let mut behind = self.workloads_of_service(service).peekable();
         is_called_a_worker(service.object.name())
             && is_annotated(service, port)
