@@ -54,7 +54,7 @@ impl Reader {
                     Advice::Replace("remove it, or write it where the volume is mounted")
                 }
                 Some(Advice::Move(_, (home, "selector"))) if home.knows("manualSelector") => {
-                    Advice::Drop("each Job gets one of its own")
+                    Advice::Remove("each Job gets one of its own")
                 }
                 Some(Advice::Move(_, (_, "sysctls"))) => Advice::Replace(
                     "move it to `securityContext` of the pod, if the kubelet allows these: else the pod does not start",
