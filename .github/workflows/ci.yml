@@ -30,6 +30,11 @@ jobs:
         with:
           node-version: 26
           package-manager-cache: false
+      # Kustomize's stored answers have the words of this Go for a wrong type.
+      - uses: actions/setup-go@d8cbb8045d7f43706b9177cceb36c1f91a6644d5 # v7.1.0
+        with:
+          go-version: "1.27"
+          cache: false
       # Here everything can be installed, so nothing may be left out.
       - run: .ci/run
         env:
