@@ -11,7 +11,6 @@ use std::sync::{Arc, Mutex, Once, OnceLock, PoisonError};
 use std::thread;
 use std::time::Duration;
 
-use crate::compose::helm::NAMESPACE;
 use crate::model::served_in;
 use crate::policy::Version;
 
@@ -93,11 +92,11 @@ impl Helm {
         &self.program
     }
 
-    /// What `helm template` prints for a release of a chart with some files of values, the last one winning, and values
+    /// What `helm template` prints for a release in a namespace, with some files of values, the last one winning, and values
     /// that no file has, which win over these. They are only held against its schemas if it `validates`.
     pub(super) fn template(
         &self,
-        release: &str,
+        (release, namespace): (&str, &str),
         chart: &Path,
         values: &[PathBuf],
         more: Option<String>,
@@ -111,7 +110,7 @@ impl Helm {
         // Helm lives for a tenth of a second, and by default collects garbage for a good part of it.
         command.env("GOGC", "400").env("GOMEMLIMIT", "1GiB");
         command.args(["template", release]).arg(chart);
-        command.args(["--namespace", NAMESPACE, "--skip-tests", "--kube-version"]).arg(format!("{version}.0"));
+        command.args(["--namespace", namespace, "--skip-tests", "--kube-version"]).arg(format!("{version}.0"));
         // Without a cluster, Helm knows versions, and no kinds in them: `.Capabilities.APIVersions.Has "batch/v1/CronJob"`.
         command.arg("--api-versions").arg(served_in(version.minor).collect::<Vec<_>>().join(","));
         // Without it, a chart for KEDA would seem to have one pod.

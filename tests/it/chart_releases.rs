@@ -562,3 +562,19 @@ fn releases_may_be_pinned_to_different_nodes() {
         assert_eq!(message.contains("another node"), differs, "{message}");
     }
 }
+
+#[test]
+fn a_patch_finds_the_objects_of_a_chart_in_the_namespace_of_its_kustomization() {
+    let Some((project, write)) = begin_chart("charts/web") else { return };
+    let web = web_with("").replace("{name: web}", "{name: web, namespace: {{ .Release.Namespace }} }");
+    write("charts/web/templates/web.yaml", &web);
+    for charts in ["namespace: shop\nhelmCharts: [{name: web}]", "helmCharts: [{name: web, namespace: shop}]"] {
+        write("kustomization.yaml", &format!("{charts}\npatches: [{{path: patch.yaml}}]\n"));
+        for (namespace, found) in [("shop", &[][..]), ("default", &["error"])] {
+            let head =
+                format!("apiVersion: apps/v1\nkind: Deployment\nmetadata: {{name: web, namespace: {namespace}}}\n");
+            write("patch.yaml", &format!("{head}spec: {{replicas: 4}}\n"));
+            assert_eq!(severities(&project, "kustomization-refused"), found, "{charts}, {namespace}");
+        }
+    }
+}

@@ -51,6 +51,8 @@ pub(super) struct Given {
     pub(super) part: Option<String>,
     /// What the release is called, where somebody says so.
     pub(super) release: Option<String>,
+    /// Its namespace, where a kustomization goes by that.
+    pub(super) namespace: Option<String>,
     /// Whether somebody wants to see what each line of a template prints.
     pub(super) is_shown: bool,
 }
@@ -397,6 +399,7 @@ fn given(release: Release, found: (Inline, Vec<(SourceId, String)>), ordering: &
     let folder = beside.to_str().unwrap_or("");
     given.part = release.number.map(|number| chart_path(folder, number));
     given.release = Some(release.given_name).filter(|name| is_release_name(name));
+    given.namespace = release.namespace.filter(|name| is_release_name(name));
     let name = (!*is_only).then_some(release.name);
     let (values, mut texts) = found;
     texts.extend(release.inline.places.iter().map(|place| (file.id(), helm::only(text, *place))));

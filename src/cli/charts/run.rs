@@ -195,6 +195,7 @@ impl Run<'_> {
         let Fed { files, input, own, without } = self.fed()?;
         let copy = copy(layout, Instead { own, without: &without, texts: self.texts }).map_err(|error| said(&error))?;
         let release = self.given.release.as_deref().unwrap_or_else(|| self.layout.release());
+        let release = (release, self.given.namespace.as_deref().unwrap_or(helm::NAMESPACE));
         self.helm.template(release, copy.chart(), files, input, self.config.kubernetes, !self.layout.has_open_schema())
     }
 
@@ -283,6 +284,7 @@ impl Run<'_> {
         all.add(name);
         all.add(self.helm.more_versions().unwrap_or_default());
         all.add(self.given.release.as_deref().unwrap_or_default());
+        all.add(self.given.namespace.as_deref().unwrap_or_default());
         all.add(self.config.to_string());
         all.add(files.iter().map(|file| u8::from(file.is_some())).collect::<Vec<u8>>());
         for file in self.given.own.iter().chain(&self.given.files) {

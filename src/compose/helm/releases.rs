@@ -38,6 +38,8 @@ pub struct Release {
     pub number: Option<usize>,
     /// The name that Helm gets for it.
     pub given_name: String,
+    /// The namespace that Kustomize names to Helm, by which its patches then find the objects.
+    pub namespace: Option<String>,
 }
 
 /// A chart in a registry.
@@ -300,6 +302,7 @@ fn of_kustomize(root: Node<'_>) -> Vec<Release> {
             release.inline.add(values.value, &str::to_owned);
         }
         release.number = Some(number);
+        release.namespace = str_of(item, "namespace").or_else(|| str_of(root, "namespace")).map(str::to_owned);
         str_of(item, "releaseName").unwrap_or(RELEASE).clone_into(&mut release.given_name);
         Some(release)
     };
@@ -321,6 +324,7 @@ impl Release {
             is_amended: false,
             is_uncounted: false,
             number: None,
+            namespace: None,
         }
     }
 

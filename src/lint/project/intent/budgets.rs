@@ -131,7 +131,9 @@ fn blocks_on_purpose<P: Copy>(sentence: &[(P, &str)]) -> Option<P> {
     let text: Vec<String> = words().map(|(_, word)| word).collect();
     let text = text.join(" ");
     let is_wanted = has(&["intentional", "deliberate", "voluntary"])
-        || ["on purpose", "by design", "safety gate"].iter().any(|phrase| text.contains(phrase));
+        || ["on purpose", "by design", "safety gate", "all automated evict", "all automatic evict"]
+            .iter()
+            .any(|phrase| text.contains(phrase));
     let is_open =
         words().any(|(_, word)| UNLESS.contains(&word.as_str()) || word.ends_with("n't") || word.starts_with("avoid"));
     let blocks = words().find(|(_, word)| ["block", "blocks", "blocked", "blocking"].contains(&word.as_str()));
@@ -186,6 +188,7 @@ mod tests {
             ("Blocks every voluntary disruption until somebody moves the pod.", true),
             ("Drains block here on purpose", true),
             ("blocks evictions by design", true),
+            ("Block all automated evictions;", true),
             ("One pod, so this allows 0 voluntary evictions.", true),
             ("With one pod this would allow zero voluntary evictions.", false),
             ("Up to 10 voluntary evictions", false),
