@@ -8,7 +8,7 @@ import fs from "node:fs";
 import http from "node:http";
 import path from "node:path";
 
-const here = import.meta.dirname ?? path.dirname(new URL(import.meta.url).pathname);
+const here = import.meta.dirname;
 const [code, extension, folder, test, out] = process.argv.slice(2).map((file) => path.resolve(file));
 const main = path.join(code, "lib/vscode/out/server-main.js");
 const started = [];
@@ -83,6 +83,7 @@ async function run() {
   execFileSync("node", [main, "--accept-server-license-terms", ...dirs, "--install-extension", extension], {
     env: { ...process.env, ...env },
     stdio: "inherit",
+    timeout: 120_000,
   });
 
   let ask;
