@@ -63,5 +63,6 @@ pub use values::together;
 
 /// The name that Helm gives a release where nobody names one.
 pub const RELEASE: &str = "release-name";
-/// The namespace that charts are rendered for, unless a kustomization names one. It stands for the one that somebody installs them into.
+/// The namespace that charts are rendered for, unless a kustomization names one. It stands for the one that somebody
+/// installs them into.
 pub const NAMESPACE: &str = "default";
