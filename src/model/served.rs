@@ -260,7 +260,7 @@ mod tests {
             ("v1", "Role", None),
             ("apps/v1", "ControllerRevision", None),
         ] {
-            assert_eq!(meant(api_version, kind), due, "{api_version} {kind}");
+            assert_eq!(meant(api_version, kind, true), due, "{api_version} {kind}");
         }
     }
 
