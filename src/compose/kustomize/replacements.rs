@@ -173,7 +173,11 @@ fn write<'s>(
                 let problem = Problem { related: Some((object.place(), "it is this one".to_owned())), ..problem };
                 // It would add a container with nothing else in it, too.
                 let check = if written.contains("ontainers.[") { ", if it has that container," } else { "" };
-                let step = format!("correct the path, or{check} write `options: {{create: true}}` to add the field");
+                let step = if create {
+                    "correct the path: the field cannot be made there".to_owned()
+                } else {
+                    format!("correct the path, or{check} write `options: {{create: true}}` to add the field")
+                };
                 return Err(help(problem, step));
             }
         }
@@ -359,58 +363,24 @@ fn set_within_text<'s>(root: &mut Node<'s>, path: &[Part], value: &Node<'s>, opt
     let (outer, inner) = path.split_at(length);
     let Some(node) = find(root, outer) else { return false };
     let (place, text) = (node.place, node.as_str().unwrap_or("").to_owned());
-    let creates = options.is_some_and(|options| is_on(options, "create"));
-    let extended = || creates.then(|| extended_text(&text, inner, value)).flatten();
-    let Some(new) = changed_text(&text, inner, value, options).or_else(extended) else { return false };
+    let Some(new) = changed_text(&text, inner, value, options) else { return false };
     let walk = &mut Walk { create: false, value, place, count: 0, set: &|node| *node = Node::text(new.clone(), place) };
     walk.enter(root, outer);
     walk.count > 0
 }
 
-/// The text with another value in it, and all else as it was. JSON is written anew.
+/// The text with a value at a path. Where more changes than one word, it is written anew, and loses the comments that the
+/// real tool keeps.
 fn changed_text(text: &str, path: &[Part], value: &Node<'_>, options: Option<&Node<'_>>) -> Option<String> {
-    let input = Input { source: SourceId::default(), text };
-    let mut read = read::documents(input, Rules::Resource);
-    let root = read.values.first_mut()?;
-    let found = find(root, path)?;
-    let Span { start, end, .. } = found.place;
-    let mut changed = found.clone();
-    // Only the text matters, so the places of both may be mixed.
-    let value = Node { value: Value::Text(Text::from(value.scalar()?.to_string())), place: value.place };
-    let delimiter =
-        options.and_then(|options| Some((super::format::text(options, "delimiter")?.to_owned(), index(options))));
-    let options = delimiter.map(|(delimiter, number)| {
-        let mut options = Node::empty_map(found.place);
-        options.set("delimiter".into(), found.place, Node::text(delimiter, found.place));
-        options.set(
-            "index".into(),
-            found.place,
-            Node { value: Value::Plain(number.to_string().into()), place: found.place },
-        );
-        options
-    });
-    set(&mut changed, &value, options.as_ref());
-    let is_json = is_json(text);
-    let written = match &changed.value {
-        Value::Text(text) if is_json || !yaml::is_string(text) || text.contains([':', '#', '"', '\n']) => {
-            serde_json::Value::from(text.to_string()).to_string()
-        }
-        Value::Text(text) | Value::Plain(text) => text.to_string(),
-        _ => return None,
-    };
-    let new = format!("{}{written}{}", text.get(..start as usize)?, text.get(end as usize..)?);
-    if !is_json {
-        return Some(new.trim().to_owned());
-    }
-    json_like(text, &serde_json::from_str(&new).ok()?)
-}
-
-/// The text with a field more. It is written anew, and loses the comments that the real tool keeps.
-fn extended_text(text: &str, path: &[Part], value: &Node<'_>) -> Option<String> {
     let mut read = read::documents(Input { source: SourceId::default(), text }, Rules::Resource);
     let root = read.values.first_mut()?;
-    let value = Node { value: Value::Text(Text::from(value.scalar()?.to_string())), place: root.place };
-    let mut walk = Walk { create: true, value: &value, place: root.place, count: 0, set: &|it| set(it, &value, None) };
+    if let Some(found) = find(root, path).filter(|_| value.scalar().is_some()) {
+        let mut changed = found.clone();
+        set(&mut changed, value, options);
+        return with_word(text, found.place, &changed.value);
+    }
+    let create = options.is_some_and(|options| is_on(options, "create"));
+    let mut walk = Walk { create, value, place: root.place, count: 0, set: &|it| set(it, value, options) };
     walk.enter(root, path);
     if walk.count == 0 {
         return None;
@@ -420,6 +390,20 @@ fn extended_text(text: &str, path: &[Part], value: &Node<'_>) -> Option<String> 
     }
     let mut printer = Printer::new(Look::Written, &|_| None);
     printer.add(root).then(|| printer.finish().0.trim().to_owned())
+}
+
+/// The text with another word at a place, and all else as it was. JSON is written anew.
+fn with_word(text: &str, place: Span, word: &Value<'_>) -> Option<String> {
+    let is_json = is_json(text);
+    let written = match word {
+        Value::Text(text) if is_json || !yaml::is_string(text) || text.contains([':', '#', '"', '\n']) => {
+            serde_json::Value::from(text.to_string()).to_string()
+        }
+        Value::Text(text) | Value::Plain(text) => text.to_string(),
+        _ => return None,
+    };
+    let new = format!("{}{written}{}", text.get(..place.start as usize)?, text.get(place.end as usize..)?);
+    if is_json { json_like(text, &serde_json::from_str(&new).ok()?) } else { Some(new.trim().to_owned()) }
 }
 
 fn is_json(text: &str) -> bool {
