@@ -182,7 +182,18 @@ fn values(text: &str) -> Vec<serde_json::Value> {
         assert_eq!(parsed.error, None, "{text}");
         values.extend(parsed.trees.iter().map(|tree| serde_json::from_str(&tree.root().to_json()).unwrap()));
     }
+    values.iter_mut().for_each(as_floats);
     values
+}
+
+/// To kubectl `1e3` and `1000` are one number.
+fn as_floats(value: &mut serde_json::Value) {
+    match value {
+        serde_json::Value::Number(number) => *value = number.as_f64().into(),
+        serde_json::Value::Array(items) => items.iter_mut().for_each(as_floats),
+        serde_json::Value::Object(fields) => fields.values_mut().for_each(as_floats),
+        _ => {}
+    }
 }
 
 /// The messages about a project, each with the text at its place.

@@ -11,7 +11,6 @@ use crate::lint::locate::object_at;
 use crate::model::{AutoscalerKind, Body, Field, Label, Object, Selector, WorkloadKind};
 use crate::source::Span;
 use crate::words::{OR_ON_PODS, list, noted};
-use crate::yaml;
 
 /// Where a label for all belongs that no selector is to have.
 pub(super) const OUT_OF_SELECTORS: &str =
@@ -39,7 +38,6 @@ impl Carrier<'_> {
             "pdb-overlap" => {
                 self.selectors_made_one([object, other()?]).or_else(|| self.budget_of_base([object, other()?], help))
             }
-            "wrong-type" => self.digits_lost(finding.span, help),
             "misspelled-field" => self.selector_added(object, finding.span),
             "autoscaler-target-missing" => self.target_renamed(object, other()?, help),
             "object-rejected" => {
@@ -117,15 +115,6 @@ impl Carrier<'_> {
     fn budget_of_base(&self, [own, other]: [&Object; 2], help: &str) -> Option<String> {
         let note = format!("other overlays may need `{}`: do that to it only by a patch", other.name());
         (self.is_of_base(other)? && !self.is_of_base(own)?).then(|| noted(help, &note))
-    }
-
-    /// The build has written a number at a place anew, as `23` for `0027`: what belongs in quotes is what the file has.
-    fn digits_lost(&self, place: Span, help: &str) -> Option<String> {
-        let built = self.text().get(place.start as usize..place.end as usize)?.rsplit(' ').next()?;
-        let written = self.written(self.world.origin(place))?.rsplit(' ').next()?;
-        let quoted = format!("\"{built}\"");
-        (written != built && yaml::canonical(written) == built && help.contains(&quoted))
-            .then(|| help.replacen(&quoted, &format!("\"{written}\""), 1))
     }
 
     /// Labels for all give a selector to each `Service`, also to that of Knative.
