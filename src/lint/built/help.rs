@@ -32,7 +32,7 @@ impl Carrier<'_> {
         let (place, repair) = (finding.span, finding.repair.as_ref());
         // The `count` of a kustomization wins over any `replicas`.
         let mut places = finding.related.iter().map(|it| it.span).chain([place]);
-        let is_counted = places.any(|it| self.key_before(self.world.origin(it)) == Some("count"));
+        let is_counted = places.any(|it| self.is_count(self.world.origin(it)));
         let help = if is_counted { help.replacen("set `replicas: ", "set `count: ", 1) } else { help };
         let origin = self.world.origin(place);
         let help = object.and_then(|it| self.with_other_layer(&help, it, place)).unwrap_or(help);
@@ -45,9 +45,10 @@ impl Carrier<'_> {
         if let Some(field) = named.or_else(|| marked().filter(|_| is_of_line)) {
             return format!("{help}{}", self.removal(field, object, origin));
         }
-        let help = match self.key_before(origin) {
-            Some("count") => help,
-            _ => help.replacen(" and remove `rollingUpdate`", " and `rollingUpdate: null`", 1),
+        let help = if self.is_count(origin) {
+            help
+        } else {
+            help.replacen(" and remove `rollingUpdate`", " and `rollingUpdate: null`", 1)
         };
         if marked() == Some("volumeClaimTemplates") {
             return format!(
@@ -109,7 +110,7 @@ impl Carrier<'_> {
             has_it && key == "replicas" && self.project.worlds.is_some_and(|it| it.built().any(is_without_patch));
         let text = self.project.file(place.source).and_then(File::whole_text).unwrap_or("");
         let here = match (self.key_before(place), only_one_below(text, place.start)) {
-            (Some("count"), _) => "; for that, remove the whole item, which without `count` means 0".to_owned(),
+            _ if self.is_count(place) => "; for that, remove the whole item, which without `count` means 0".to_owned(),
             (Some("path" | "value"), _) | (_, Some("value:")) => {
                 "; remove the whole operation, and the patch if it has no other".to_owned()
             }
@@ -135,6 +136,12 @@ impl Carrier<'_> {
         } else {
             format!("{here}; if {} has `{field}`, remove it there, too", paths.join(" or "))
         }
+    }
+
+    /// Whether a place of the files is the `count` of a kustomization: with its key where it makes the field `replicas`.
+    fn is_count(&self, place: Span) -> bool {
+        let key = || self.written(place)?.split(':').next();
+        self.key_before(place).or_else(key).is_some_and(|key| key.trim_matches('"') == "count")
     }
 
     /// The key whose value begins at a place of the files.
