@@ -11,6 +11,7 @@ use super::platform::load_balancer::GoogleGateways;
 use super::platform::mesh::MeshDefault;
 use super::platform::outdated::OutdatedProjects;
 use super::platform::rescalers::Rescaler;
+use super::platform::runtime;
 use super::relations::demand::{Care, Demand, Tellers, is_reached_at_home};
 use super::relations::draft::{has_real_address, images_to_fill_in};
 use super::relations::priority::Priorities;
@@ -34,6 +35,8 @@ pub(super) struct Owner {
     pub(super) images_to_fill_in: BTreeSet<String>,
     /// The project's Gateways that are load balancers of Google's.
     pub(super) google_gateways: GoogleGateways,
+    /// Whether something says that its nodes run CRI-O, and not containerd.
+    pub(super) has_cri_o: bool,
     /// The file by which the project's GPUs are cut into slices.
     pub(super) gpu_slicer: Option<String>,
     /// Whether Karpenter makes nodes with GPUs for it.
@@ -99,6 +102,7 @@ impl Cluster<'_> {
         self.owner.with_quota = Quotas::of(&tellers.others, &self.purposes, namespace_at);
         self.owner.strangers = Strangers::of(&std::mem::take(&mut self.owner.heard_of), namespace_at);
         self.owner.google_gateways = GoogleGateways::of(others());
+        self.owner.has_cri_o = tellers.workloads.iter().chain(&tellers.ways_in).any(|it| runtime::is_for_cri_o(it));
         self.owner.images_to_fill_in = images_to_fill_in(others());
         self.owner.care = Care::of(tellers.workloads.iter().copied().chain(others()));
         (self.owner.demand, self.owner.demand_in_public) = Demand::of(&tellers, releases, &self.purposes, join);

@@ -32,6 +32,7 @@ pub(super) mod refusal;
 pub(super) mod rejected;
 pub(super) mod rescalers;
 pub(super) mod run_time;
+pub(super) mod runtime;
 pub(super) mod served;
 pub(super) mod shellless;
 mod spinnaker;

@@ -71,15 +71,17 @@ fn missed(cluster: &Cluster, store: Store<'_>, missed: Missed<'_>) -> Finding {
     let folder = if is_folder { Some(writes_to) } else { store.folder() };
     let writes_to = folder.map_or_else(|| writes_to.to_owned(), |folder| format!("`{folder}`"));
     let covered = if is_covered { ", for which containerd makes a volume that ends with the container" } else { "" };
+    let may_last = is_covered && cluster.may_run_on_cri_o();
+    let unless = if may_last { "; not so where its nodes run CRI-O, as those of OpenShift and OKE do" } else { "" };
     let finding = Finding::at(
         store.container.title(),
         format!(
-            "the data of {system} in container `{name}` are gone with its pod: it writes to {writes_to}{covered}, and its volume is mounted at `{mounted}`"
+            "the data of {system} in container `{name}` are gone with its pod: it writes to {writes_to}{covered}, and its volume is mounted at `{mounted}`{unless}"
         ),
     )
     .label("does not use its volume")
     .help(after_saving(&with_partner(store, alone(cluster, store, &help))) + &disk)
-    .severity(Severity::Warning);
+    .severity(if may_last { Severity::Info } else { Severity::Warning });
     match volume {
         Some(volume) => finding.because(volume.place.place(), format!("mounted at `{mounted}`")),
         None => finding,

@@ -59,7 +59,7 @@ impl Demand {
 pub(in crate::cluster) struct Tellers<'o> {
     pub(in crate::cluster) workloads: Vec<&'o Object>,
     /// Where clients come in.
-    pub(super) ways_in: Vec<&'o Object>,
+    pub(in crate::cluster) ways_in: Vec<&'o Object>,
     pub(in crate::cluster) others: Vec<&'o Object>,
 }
 
