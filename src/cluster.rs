@@ -176,6 +176,8 @@ pub struct Cluster<'o> {
     monitors: OnceLock<ByFolder>,
     /// The APIServices.
     api_services: OnceLock<ByFolder>,
+    /// Ingresses and routes.
+    routes: OnceLock<ByFolder>,
     /// The ResourceQuotas.
     quotas: OnceLock<ByFolder>,
     /// Those that count budgets.
@@ -357,6 +359,7 @@ impl<'o> Cluster<'o> {
             scaled_later: OnceLock::new(),
             monitors: OnceLock::new(),
             api_services: OnceLock::new(),
+            routes: OnceLock::new(),
             from_localhost: OnceLock::new(),
             quotas: OnceLock::new(),
             quotas_of_budgets: OnceLock::new(),

@@ -228,9 +228,14 @@ impl Cluster<'_> {
                     service.has_balancer()
                         || service.object.metadata.annotations.get("cloud.google.com/neg-status").is_none()
                 }
-                None => service.has_balancer(),
+                None => service.has_balancer() || !aws && self.has_routes_near(service),
             };
         (!is_idle).then_some((label, aws))
+    }
+
+    /// Whether routes are kept beside a Service, so that its own would be there, too.
+    fn has_routes_near(&self, service: Of<'_, Service>) -> bool {
+        self.others_near(service.object, &self.routes, |body| matches!(body, Body::Route(_))).next().is_some()
     }
 
     /// Where a route names a Gateway that is one of Google's load balancers.
