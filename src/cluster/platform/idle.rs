@@ -75,7 +75,7 @@ fn waits(container: &Container) -> bool {
         Some(words) if words.is_empty() => {
             // Source: kubernetes `test/images/agnhost/Dockerfile`. The documentation's `dnsutils` is one.
             // `startup-script` runs a script once for each node.
-            let waiting = ["pause", "pause-amd64", "agnhost", "startup-script"];
+            let waiting = ["pause", "pause-amd64", "pause-arm64", "mirrored-pause", "agnhost", "startup-script"];
             container.image_name().is_some_and(|name| waiting.contains(&name))
         }
         Some(words) => (only_waiting(&words) || waits_in_the_end(&words)) && !answers(container),
