@@ -1,8 +1,9 @@
 //! What somebody wants as it is, and says so in a comment: budgets that block, pods that stop before new ones start, the
 //! number of replicas, requests for pods that are not Ready, probes without a second try, no grace period, ports that
-//! lead nowhere, data that go with their pod, and the one node that pods run on.
+//! lead nowhere, data that go with their pod, the one node that pods run on, and a delay that the program has itself.
 
 mod budgets;
+mod delays;
 
 use crate::document::Document;
 use crate::finding::{Label, Severity};
@@ -29,6 +30,7 @@ pub(super) fn settle<'f>(diagnostics: &mut [Diagnostic], file: impl Fn(SourceId)
                 let says_so = |text: &str| has_any(text, CLOSED);
                 file(place.source).and_then(|file| reason_at(file, place, &says_so))
             }
+            "missing-prestop-delay" => file(place.source).and_then(|file| delays::said_to_serve_on(file, place)),
             "database-without-volume" => file(place.source).and_then(|file| {
                 reason_at(file, place, &gives_up_data).or_else(|| reason_in_heading(file, place, &gives_up_data))
             }),
@@ -99,7 +101,7 @@ pub(super) fn settle<'f>(diagnostics: &mut [Diagnostic], file: impl Fn(SourceId)
         let (rule, place) = (diagnostic.rule.id, diagnostic.finding.span);
         let is_explained = |file| {
             SWITCHES.contains(&rule) && reason_at(file, place, &|_| true).is_some()
-                || rule == "missing-prestop-delay" && declines_hook(file, place)
+                || rule == "missing-prestop-delay" && delays::declines_hook(file, place)
                 || (SWITCHES.contains(&rule) || OFTEN_MEANT.contains(&rule)) && has_foreign_comment(file, place)
         };
         if file(place.source).is_some_and(is_explained) {
@@ -180,28 +182,6 @@ fn has_foreign_comment(file: &File, place: Span) -> bool {
     let comments = behind.lines().next().and_then(|line| Some(line.split_once(" #")?.1)).into_iter().chain(above);
     let letters = comments.flat_map(str::chars).filter(|letter| letter.is_alphabetic() && *letter > '\u{24f}');
     letters.count() >= LETTERS_OF_A_REASON
-}
-
-/// Whether a comment in a pod, above a place, says that no hook is needed. That may be wrong, but a fix would leave it there.
-fn declines_hook(file: &File, place: Span) -> bool {
-    const DECLINING: &[&str] = &[
-        "no need for a prestop",
-        "no prestop is needed",
-        "no prestop is required",
-        "no prestop needed",
-        "process, not a prestop",
-        "prestop is not needed",
-    ];
-    /// How many lines a pod has at most.
-    const LINES: usize = 400;
-    let says_so = |line: &str| {
-        let comment = line.trim_start().strip_prefix('#').map(str::to_ascii_lowercase);
-        comment.is_some_and(|it| has_any(&it.replace("pre-stop", "prestop").replace(" hook", ""), DECLINING))
-    };
-    let view = file.source().view_at(place.start);
-    let before = view.text.get(..place.counted_from(view.start).start as usize).unwrap_or("");
-    let is_in_pod = |line: &&str| !line.starts_with("---") && line.trim() != "template:";
-    before.rsplit('\n').take(LINES).take_while(is_in_pod).any(says_so)
 }
 
 /// Words that say why there is one pod, and hold for an update, too.

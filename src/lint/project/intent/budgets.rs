@@ -33,11 +33,12 @@ fn annotated_at(file: &File, place: Span) -> Option<Span> {
     annotations.find_map(|it| says_so(std::iter::once((it.place(), it.value.known()?.as_str()))))
 }
 
-/// Such a line in the comment that a template begins with.
+/// Such a line in the comment that a template begins with, or a file whose comment speaks of each thing in it.
 fn said_at_top(file: &File, place: Span) -> Option<Span> {
-    let text = file.whole_text().filter(|_| file.is_template())?;
-    let head: usize = text.split_inclusive('\n').take_while(|line| line.starts_with('#')).map(str::len).sum();
-    said_at_end(place, text.get(..head)?.trim_end())
+    let text = file.whole_text()?;
+    let head = text.get(..text.split_inclusive('\n').take_while(|line| line.starts_with('#')).map(str::len).sum())?;
+    let is_for_all = file.is_template() || has_any(head, &["# Both ", "# Each "]);
+    is_for_all.then(|| said_at_end(place, head.trim_end()))?
 }
 
 /// Such a line in the object of a place, or right above it.
@@ -118,9 +119,7 @@ fn protects_the_only_one<P: Copy>(words: &[(P, &str)]) -> Option<P> {
 /// The place of the word in a sentence that says that something blocks, if it is said to do so on purpose, or that it does
 /// so with voluntary disruptions: who knows these words knows what happens.
 fn blocks_on_purpose<P: Copy>(sentence: &[(P, &str)]) -> Option<P> {
-    const UNLESS: &[&str] = &[
-        "not", "never", "cannot", "would", "could", "may", "might", "if", "below", "fewer", "without", "todo", "fixme",
-    ];
+    const UNLESS: &[&str] = &["would", "could", "may", "might", "if", "below", "fewer", "without", "todo", "fixme"];
     let words = || {
         sentence.iter().map(|(place, word)| {
             let word = word.trim_matches(|c: char| !c.is_ascii_alphanumeric()).to_ascii_lowercase();
@@ -134,9 +133,14 @@ fn blocks_on_purpose<P: Copy>(sentence: &[(P, &str)]) -> Option<P> {
         || ["on purpose", "by design", "safety gate", "all automated evict", "all automatic evict"]
             .iter()
             .any(|phrase| text.contains(phrase));
-    let is_open =
-        words().any(|(_, word)| UNLESS.contains(&word.as_str()) || word.ends_with("n't") || word.starts_with("avoid"));
-    let blocks = words().find(|(_, word)| ["block", "blocks", "blocked", "blocking"].contains(&word.as_str()));
+    let is_block = |word: &str| ["block", "blocks", "blocked", "blocking"].contains(&word);
+    // What is denied behind both the block and its purpose is something else.
+    let purpose = words().position(|(_, word)| word.starts_with("intentional") || word.starts_with("deliberate"));
+    let said_by = purpose.zip(words().position(|(_, word)| is_block(&word))).map(|(one, other)| one.max(other));
+    let denies = |word: &str| ["not", "never", "cannot"].contains(&word) || word.ends_with("n't");
+    let is_open = words().any(|(_, word)| UNLESS.contains(&word.as_str()) || word.starts_with("avoid"))
+        || words().take(said_by.unwrap_or(usize::MAX)).any(|(_, word)| denies(&word));
+    let blocks = words().find(|(_, word)| is_block(word));
     let allows_none = || words().next().filter(|_| NO_EVICTION.iter().any(|said| format!(" {text} ").contains(said)));
     blocks.filter(|_| is_wanted).or_else(allows_none).filter(|_| !is_open).map(|(place, _)| place)
 }
@@ -196,6 +200,10 @@ mod tests {
             ("Blocks voluntary evictions when fewer than two are healthy", false),
             ("It must not block voluntary disruptions.", false),
             ("Deliberately small: 2 would block drains.", false),
+            ("The deliberate trade-off: a drain is blocked, as an eviction is an outage, not routine.", true),
+            ("It blocks drains, which is not intentional.", false),
+            ("Deliberately loose, so that it does not block drains.", false),
+            ("A budget blocks voluntary disruptions, not crashes.", false),
             ("This unintentionally blocks drains.", false),
             ("Single replica by design", false),
             ("A percentage rounds up and blocks node drains forever.", false),
