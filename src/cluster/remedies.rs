@@ -46,9 +46,10 @@ impl Cluster<'_> {
             return None;
         }
         // A member hands over what it leads at SIGTERM, and may lose its name in DNS when it is deleted.
-        let may_lead = container.workload.is_stateful() && self.store_of(container.workload).is_some();
+        let workload = container.workload;
+        let may_lead = workload.is_stateful() && (workload.claim_templates > 0 || self.store_of(workload).is_some());
         let repair = Repair::safe(format!("add a preStop delay of {delay} s"))
-            .risky_if(may_lead || self.minds_a_slow_stop(container.workload));
+            .risky_if(may_lead || self.minds_a_slow_stop(workload));
         self.with_enough_grace(self.let_wait(repair, container, delay)?, container, delay)
     }
 

@@ -51,7 +51,7 @@ impl Cluster<'_> {
         })
     }
 
-    /// Whether a new pod pulls whatever is the newest version of a known database, or of a program that migrates its own.
+    /// Whether a new pod pulls whatever is the newest version of a known database, or of a program that may migrate its own.
     /// Source: <https://kubernetes.io/docs/concepts/containers/images/#imagepullpolicy-defaulting>
     fn upgrades_at_restart(&self, workload: WorkloadRef<'_>) -> bool {
         if self.strategy_of(workload) == StrategyKind::OnDelete {
@@ -63,6 +63,7 @@ impl Cluster<'_> {
             matches!(image.tag, None | Some("latest"))
                 && container.pull_policy.known().is_none_or(|policy| policy == "Always")
                 && (store == Some(container.index)
+                    || writes_to_own_claim(container)
                     || WITH_UPLOADS.contains(&image.name)
                     || holds(&MIGRATING, image.name))
         })
@@ -212,6 +213,15 @@ impl Cluster<'_> {
 /// Whether a path is called as one with files that somebody would miss.
 pub(crate) fn names_data(path: &str) -> bool {
     path.split(|it: char| !it.is_alphanumeric()).any(|word| OF_DATA.contains(&word) || OF_QUEUES.contains(&word))
+}
+
+/// Whether a container writes to a claim of `volumeClaimTemplates`, which is no volume of its pod.
+fn writes_to_own_claim(container: ContainerRef<'_>) -> bool {
+    let Some(pod) = container.workload.template.as_ref().filter(|_| container.workload.claim_templates > 0) else {
+        return false;
+    };
+    let is_of_pod = |mount: &Mount| pod.spec.volumes.iter().any(|it| it.name.known() == mount.volume.as_ref());
+    container.mounts.iter().any(|mount| !mount.read_only && !is_of_pod(mount))
 }
 
 /// Whether the pods of a workload have volumes that outlive them, and all of these are only read, or for logs and backups.

@@ -55,9 +55,16 @@ impl Cluster<'_> {
         // So far its work has had all of that time, and many programs take less once they are told.
         let works_long = self.grace_of(container.workload).is_some_and(|grace| grace.seconds >= LONG)
             && self.stop_time(container).is_none();
+        // No delay is asked of a pod whose successor waits for its device or its port. Where a node has one to spare, this
+        // one has served until its Service had left it.
+        let may_be_relieved = self.is_exposed(container)
+            && self.stands_alone(container.workload)
+            && !self.is_never_two(container.workload)
+            && !self.stops_after_switch(container.workload)
+            && self.serves_for(container).is_none_or(|time| time.is_zero());
         let is_too_early = awaits_delay || lacks_delay && !gets_delay();
         (!self.is_kept_for_siblings(process) && !looks_for_shell(process) && !is_too_early)
-            .then(|| repair.risky_if(lacks_delay || has_open_port || is_sidecar || works_long))
+            .then(|| repair.risky_if(lacks_delay || may_be_relieved || has_open_port || is_sidecar || works_long))
     }
 }
 
