@@ -290,8 +290,8 @@ fn rename(node: Node<'_>, api_version: &mut Spanned<String>, kind: &mut Spanned<
     let is_object = node.get("metadata").is_some_and(|metadata| metadata.value.value() == Value::Mapping);
     // Source: <https://docs.datadoghq.com/software_catalog/service_definitions/v3-0/>
     let is_datadogs = api_version.value == "v3" && kind.value == "service";
-    let (meant_version, meant_kind) =
-        served::meant(&api_version.value, &kind.value, has_usual_fields(node)).filter(|_| is_object && !is_datadogs)?;
+    let (meant_version, meant_kind) = served::meant(&api_version.value, &kind.value, || has_usual_fields(node))
+        .filter(|_| is_object && !is_datadogs)?;
     if super::placeholder::in_text(&api_version.value) || api_version.value.contains("VERSION") {
         return None;
     }

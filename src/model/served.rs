@@ -166,7 +166,11 @@ pub fn served(kind: &str) -> Option<&'static Served> {
 
 /// The version and the kind that were meant by an object's that no API server has ever known; `None` when it may know
 /// them, or when nothing resembles them. `has_usual_fields` says whether it is written as Kubernetes' kinds are.
-pub(super) fn meant(api_version: &str, kind: &str, has_usual_fields: bool) -> Option<(&'static str, &'static str)> {
+pub(super) fn meant(
+    api_version: &str,
+    kind: &str,
+    has_usual_fields: impl FnOnce() -> bool,
+) -> Option<(&'static str, &'static str)> {
     let group = group_of(api_version);
     if group.contains('.') && !GROUPS.contains(&group) {
         return None;
@@ -176,7 +180,7 @@ pub(super) fn meant(api_version: &str, kind: &str, has_usual_fields: bool) -> Op
     let version = known.or_else(|| served.versions.first())?;
     let is_wrong = version.name != api_version || served.kind != kind;
     // Tools have a `Service` with ports, too.
-    let is_of_a_tool = (served.kind == "Service" || !has_usual_fields) && is_foreign(group, served.kind);
+    let is_of_a_tool = is_wrong && is_foreign(group, served.kind) && (served.kind == "Service" || !has_usual_fields());
     (is_wrong && !is_of_a_tool).then_some((version.name, served.kind))
 }
 
@@ -260,7 +264,7 @@ mod tests {
             ("v1", "Role", None),
             ("apps/v1", "ControllerRevision", None),
         ] {
-            assert_eq!(meant(api_version, kind, true), due, "{api_version} {kind}");
+            assert_eq!(meant(api_version, kind, || true), due, "{api_version} {kind}");
         }
     }
 
