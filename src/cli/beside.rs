@@ -68,8 +68,8 @@ pub(super) fn repositories(mut files: Vec<PathBuf>) -> Repositories {
         .with_listeners(listens)
 }
 
-/// Who tells what is too old in a cluster that one of some files makes, in the repository of a manifest, or that its chart
-/// or its repository is promised for.
+/// Who tells what is too old in a cluster that one of some files makes, in the repository of a manifest, or that a README
+/// above it promises.
 fn old_clusters(files: Vec<PathBuf>) -> impl Fn(&str) -> Option<TooOld> {
     let promised = |folder: &Path| versions::promised(&read(&folder.join("README.md"))?);
     let made = move |file: &PathBuf| {
@@ -94,8 +94,11 @@ fn old_clusters(files: Vec<PathBuf>) -> impl Fn(&str) -> Option<TooOld> {
         |top: &Path| called::pipelines_in(top).find_map(|pipeline| versions::validated_for(&read(&pipeline)?));
     let in_hooks = |top: &Path| too_old(&read(&top.join(".pre-commit-config.yaml"))?);
     let checked = move |top: &Path| in_hooks(top).or_else(|| in_pipelines(top));
-    let promised_in = once_a_path(move |top| promised(top).or_else(|| checked(top)));
-    let promised_above = once_a_path(move |folder| promised_in(&context_of(folder)?));
+    let (promised_in, checked_in) = (once_a_path(promised), once_a_path(checked));
+    let promised_above = once_a_path(move |folder| {
+        let top = context_of(folder)?;
+        folder.ancestors().take_while(|it| it.starts_with(&top)).find_map(&promised_in).or_else(|| checked_in(&top))
+    });
     move |manifest| {
         let made = all.iter().find(|(_, top)| Path::new(manifest).starts_with(top)).map(|(what, _)| *what);
         made.or_else(|| promised_above(Path::new(manifest).parent()?).map(|_| TooOld::Kubernetes))

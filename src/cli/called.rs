@@ -4,6 +4,7 @@
 //! Nobody looks for that unless a finding depends on it.
 
 mod inputs;
+mod stoppers;
 mod variables;
 
 use std::cell::LazyCell;
@@ -15,6 +16,8 @@ use super::beside::read;
 use super::paths::{context_of, name_of, slashes};
 use crate::cluster::{Command, is_script};
 use crate::lint::Call;
+
+pub(super) use stoppers::{stopper_of, stoppers_in};
 
 /// Where a folder has documents, scripts and pipelines.
 const PLACES: &[&str] = &[
@@ -233,7 +236,7 @@ pub(super) fn commands_in(folder: &Path) -> Arc<[Command]> {
         let lines = text.lines().filter(|line| !line.trim_start().starts_with('#'));
         let changes = |line: &&str| {
             line.split([' ', '\t', '(', ')', '"', '\'', '`', '=', '@'])
-                .any(|word| EDITORS.contains(&word) || is_builder(word))
+                .any(|word| EDITORS.contains(&word) || is_builder(word) || word == "--server-side")
         };
         let file = slashes(file.strip_prefix(&top).unwrap_or(file)).into_owned();
         let given =
@@ -253,29 +256,6 @@ pub(super) fn commands_in(folder: &Path) -> Arc<[Command]> {
 pub(super) fn commands_above(manifest: &Path, commands: &dyn Fn(&Path) -> Arc<[Command]>) -> Vec<Arc<[Command]>> {
     let Some(top) = manifest.parent().and_then(context_of) else { return Vec::new() };
     folders_above(manifest, &top).map(commands).collect()
-}
-
-/// Those of these files that scale something to no pod, and do not scale it up again, each with its lines that scale.
-pub(super) fn stoppers_in(folder: &Path) -> Named {
-    let stopper = |(file, text): (PathBuf, String)| {
-        let (before, rest) = text.rsplit_once("--replicas")?;
-        // An old ReplicaSet is scaled down for good.
-        let mut words = before.rsplit('\n').next().unwrap_or("").split([' ', '/']);
-        let stops = rest.trim_start_matches(['=', ' ', '"', '\'']).starts_with('0')
-            && !words.any(|it| it == "rs" || it == "replicaset");
-        let text = stops.then(|| text.replace('\r', "").replace("\\\n", " "))?;
-        Some((file, text.lines().filter(|line| line.contains("--replicas")).collect::<Vec<_>>().join(" ")))
-    };
-    texts(folder).filter_map(stopper).collect()
-}
-
-/// The nearest such file above a manifest that may mean a workload, by its path in the project. `stoppers` tells what
-/// [`stoppers_in`] does.
-pub(super) fn stopper_of(manifest: &Path, workload: &str, stoppers: &dyn Fn(&Path) -> Named) -> Option<String> {
-    const FOR_ANY: &[&str] = &["--all", "--filename", "--selector", "-f", "-l", "xargs"];
-    let may_mean = |word: &str| word == workload || word.contains(['$', '<', '{']) || FOR_ANY.contains(&word);
-    let is_it = |(_, lines): &&(PathBuf, String)| lines.split([' ', '/', '=', ';', '"', '\'', '`']).any(may_mean);
-    nearest(manifest, &context_of(manifest.parent()?)?, |it| Some(stoppers(it).iter().find(is_it)?.0.clone()))
 }
 
 /// The file that the nearest folder above a manifest has for it, by its path in the project.

@@ -1,5 +1,7 @@
 //! What a Dockerfile says that its image starts, and whether it adds other programs.
 
+use super::filled;
+
 /// The last stage of a Dockerfile, with what it has from the stages below it.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Dockerfile {
@@ -93,12 +95,40 @@ const OTHER_ENDS: &[&str] = &["dev", "develop", "development", "debug", "local",
 /// Reads a Dockerfile; `None` where it may stand for several images, as its stages start different things.
 /// Source: docs.docker.com, Dockerfile reference; `ENTRYPOINT` forgets an inherited `CMD`.
 pub fn dockerfile(text: &str) -> Option<Dockerfile> {
-    only_image(stages(text)?, |_| true)
+    only_image(stages(text, str::to_owned)?, |_| true)
 }
 
-/// What the image for users is built upon, whatever the stages for developers and tests start.
+/// What the image for users is built upon unless its build gets arguments, whatever the stages for developers and tests
+/// start.
 pub(crate) fn base_for_users(text: &str) -> Option<String> {
-    only_image(stages(text)?, Stage::is_for_users).map(|image| image.base)
+    let defaults = defaults(text);
+    only_image(stages(text, |base| with_arguments(base, &defaults))?, Stage::is_for_users).map(|image| image.base)
+}
+
+/// The names and values of each `ARG` in front of the first stage, which alone hold for `FROM`.
+fn defaults(text: &str) -> Vec<(String, String)> {
+    let mut all = Vec::new();
+    for (_, instruction) in instructions(text) {
+        let mut words = instruction.split_whitespace();
+        if !words.next().is_some_and(|name| name.eq_ignore_ascii_case("ARG")) {
+            break;
+        }
+        for (name, value) in words.filter_map(|word| word.split_once('=')) {
+            all.push((name.to_owned(), with_arguments(value.trim_matches(['"', '\'']), &all)));
+        }
+    }
+    all
+}
+
+/// A word with the values of arguments, also for `${NAME:-other}`.
+fn with_arguments(word: &str, values: &[(String, String)]) -> String {
+    /// No image has a longer name, and values that repeat one another would grow without bounds.
+    const LONGEST: usize = 512;
+    filled(word, |variable| {
+        let (name, other) = variable.split_once(":-").map_or((variable, None), |(name, other)| (name, Some(other)));
+        let value = values.iter().rfind(|(known, _)| known == name).map(|(_, value)| value.as_str());
+        value.filter(|it| !it.is_empty()).or(other).or(value).filter(|it| it.len() <= LONGEST)
+    })
 }
 
 /// The last stage, unless several of those that count start something.
@@ -110,19 +140,17 @@ fn only_image(mut stages: Vec<Stage>, counts: impl Fn(&Stage) -> bool) -> Option
     (calls < 2 && last.is_for_users() && is_clear).then_some(Dockerfile { takes_files, ..last.image })
 }
 
-fn stages(text: &str) -> Option<Vec<Stage>> {
+/// `base_of` tells what the word behind `FROM` stands for.
+fn stages(text: &str, base_of: impl Fn(&str) -> String) -> Option<Vec<Stage>> {
     let mut stages: Vec<Stage> = Vec::new();
     for (line, instruction) in instructions(text) {
         let (name, rest) = instruction.split_once(char::is_whitespace).unwrap_or((&instruction, ""));
         let (name, rest) = (name.to_ascii_uppercase(), rest.trim());
         if name == "FROM" {
             let mut words = rest.split_whitespace().filter(|word| !word.starts_with("--"));
-            let base = words.next()?;
-            let below = stages.iter().find(|stage| stage.name.eq_ignore_ascii_case(base));
-            let image = below.map_or_else(
-                || Dockerfile { base: base.to_owned(), ..Dockerfile::default() },
-                |stage| stage.image.clone(),
-            );
+            let base = base_of(words.next()?);
+            let below = stages.iter().find(|stage| stage.name.eq_ignore_ascii_case(&base));
+            let image = below.map_or_else(|| Dockerfile { base, ..Dockerfile::default() }, |stage| stage.image.clone());
             let name = words.nth(1).unwrap_or("").to_owned();
             stages.push(Stage { name, image, has_own_call: false, has_own_command: false });
             continue;
@@ -252,6 +280,21 @@ mod tests {
         assert_eq!(image.base, "node:22");
         let command = image.command.unwrap();
         assert_eq!((command.words.join("|"), command.line), ("/bin/bash|-c|node server.js".to_owned(), 3));
+    }
+
+    #[test]
+    fn arguments_have_their_defaults_in_the_base_for_users() {
+        for (text, base) in [
+            ("ARG BASE=gcr.io/distroless/static\nFROM golang AS build\nFROM $BASE", "gcr.io/distroless/static"),
+            ("ARG HUB=\"gcr.io\" TAG=1\nARG BASE=${HUB}/static\nFROM ${BASE}:$TAG", "gcr.io/static:1"),
+            ("ARG BASE=\nFROM ${BASE:-scratch}", "scratch"),
+            ("ARG KIND=bare\nFROM scratch AS end-bare\nFROM debian AS end-full\nFROM end-$KIND", "scratch"),
+            ("ARG BASE\nFROM ${BASE}", "${BASE}"),
+            ("FROM golang\nARG BASE=scratch\nFROM $BASE", "$BASE"),
+        ] {
+            assert_eq!(base_for_users(text).as_deref(), Some(base), "{text}");
+        }
+        assert_eq!(dockerfile("ARG BASE=scratch\nFROM $BASE").unwrap().base, "$BASE");
     }
 
     #[test]

@@ -919,8 +919,10 @@ fn a_cluster_may_be_as_old_as_the_readme_allows() {
     for (readme, applicability) in
         [("Needs Kubernetes ≥ 1.29.", "unsafe"), ("Needs Kubernetes ≥ 1.30. Kubernetes 1.24+ has gRPC.", "safe")]
     {
-        let files = [("k8s/web.yaml", web.as_str()), ("k8s/service.yaml", SERVICE), ("README.md", readme)];
-        assert_eq!(first_finding("missing-prestop-delay", &files)["fix"]["applicability"], applicability);
+        for (path, due) in [("README.md", applicability), ("k8s/README.md", applicability), ("old/README.md", "safe")] {
+            let files = [("k8s/web.yaml", web.as_str()), ("k8s/service.yaml", SERVICE), (path, readme)];
+            assert_eq!(first_finding("missing-prestop-delay", &files)["fix"]["applicability"], due, "{path}");
+        }
     }
 }
 
@@ -1143,6 +1145,7 @@ fn argo_cd_may_apply_what_no_script_applies() {
         let files = [("web.yaml", &*web), ("scaler.yaml", scaler), ("deploy.sh", script)];
         let help = first_finding("replicas-fight-autoscaler", &files)["help"].to_string();
         assert_eq!(help.contains("if Argo CD applies it"), is_named, "{help}");
+        assert_eq!(help.contains("unless it ignores a field in a list"), is_named, "{help}");
     }
 }
 
@@ -1389,8 +1392,8 @@ fn a_server_side_apply_needs_another_step_before_replicas_go() {
     let scaler = "apiVersion: autoscaling/v2\nkind: HorizontalPodAutoscaler\nmetadata: {name: tide}\n\
                   spec: {maxReplicas: 8, scaleTargetRef: {apiVersion: apps/v1, kind: Deployment, name: tide}}\n";
     let web = deployment("          image: example/tide:1");
-    for (folder, is_said) in [("k8s", true), ("crds", false)] {
-        let script = format!("kubectl apply --server-side -f {folder}\n");
+    for (program, folder, is_said) in [("kubectl", "k8s", true), ("$KUBE", "k8s", true), ("kubectl", "crds", false)] {
+        let script = format!("{program} apply --server-side -f {folder}\n");
         let files = [("k8s/web.yaml", &*web), ("k8s/scaler.yaml", scaler), ("deploy.sh", &script)];
         let finding = first_finding("replicas-fight-autoscaler", &files);
         assert_eq!(finding["help"].as_str().unwrap().contains("another field manager"), is_said, "{folder}");
@@ -1419,12 +1422,13 @@ fn cloud_deploy_fills_in_the_number_before_its_comment() {
 
 #[test]
 fn no_sleep_is_run_in_a_part_that_is_built_without_one() {
-    for (part, is_fixed) in [("api", false), ("web", true)] {
+    for (part, is_fixed) in [("api", false), ("till", false), ("web", true)] {
         let web = deployment(&format!("          image: 1.dkr.ecr.eu-west-1.amazonaws.com/harbour-{part}:3f2c1ab"));
         let folder = project(&[
             ("web.yaml", &web),
             ("service.yaml", SERVICE),
             ("Dockerfile.api", "FROM gcr.io/distroless/static\nCOPY api /\nENTRYPOINT [\"/api\"]\n"),
+            ("Dockerfile.till", "ARG BASE=scratch\nFROM ${BASE}\nCOPY till /\nENTRYPOINT [\"/till\"]\n"),
             ("Dockerfile.web", "FROM debian:13\nCOPY web /\nENTRYPOINT [\"/web\"]\n"),
         ]);
         let (_, diff, _) = run(&folder, &["--diff", "--unsafe-fixes", "--kubernetes-version", "1.28"]);
@@ -1436,12 +1440,17 @@ fn no_sleep_is_run_in_a_part_that_is_built_without_one() {
 fn a_heading_may_say_that_its_file_is_out_of_use() {
     for (heading, severity) in [
         ("This file is kept for reference.", "info"),
+        ("DEPRECATED: no longer applied.", "info"),
+        ("Use the others. This file is\n# retained for reference.", "info"),
+        ("Once it had two pods. Kept for reference: their sizes.", "error"),
         ("This file is no longer applied by hand.", "error"),
         ("The old amount is kept for reference.", "error"),
     ] {
         let budget = format!("# {heading}\n{BLOCKING}");
         let files = [("web.yaml", &*deployment("          image: example/tide:1")), ("pdb.yaml", &budget)];
         assert_eq!(first_finding("pdb-blocks-eviction", &files)["severity"], severity, "{heading}");
+        let diff = run(&project(&files), &["--diff", "--unsafe-fixes", "--select", "pdb-blocks-eviction"]).1;
+        assert_eq!(diff.is_empty(), severity == "info", "{heading}");
     }
 }
 

@@ -2,6 +2,8 @@
 
 use foldhash::HashMap;
 
+use crate::hook::filled;
+
 /// These paths by the names of their variables; `None` for one that is given something else, or more than one value.
 pub(super) struct Paths<'s>(HashMap<&'s str, Option<&'s str>>);
 
@@ -25,21 +27,7 @@ impl<'s> Paths<'s> {
     }
 
     fn once(&self, line: &str) -> String {
-        let mut pieces = line.split('$');
-        let first = pieces.next().unwrap_or("").to_owned();
-        let known = |piece| name_in(piece).and_then(|(name, rest)| Some(((*self.0.get(name)?)?, rest)));
-        pieces.fold(first, |line, piece| match known(piece) {
-            Some((path, rest)) => line + path + rest,
-            None => line + "$" + piece,
-        })
-    }
-}
-
-/// The name that stands behind a `$`, and what follows it.
-fn name_in(text: &str) -> Option<(&str, &str)> {
-    match text.strip_prefix('{') {
-        Some(inner) => inner.split_once('}'),
-        None => text.split_at_checked(text.find(|it: char| !it.is_alphanumeric() && it != '_').unwrap_or(text.len())),
+        filled(line, |name| *self.0.get(name)?)
     }
 }
 

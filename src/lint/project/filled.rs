@@ -18,10 +18,18 @@ use crate::source::{Source, folder_of};
 /// where there is something of that kind anybody looks for the program.
 pub(super) fn settle(diagnostics: &mut [Diagnostic], repositories: &Repositories, files: &[Option<&File>]) {
     let (mut fillers, mut players, mut cut) = (BTreeMap::new(), BTreeMap::new(), BTreeMap::new());
-    let mut past = BTreeMap::new();
-    for diagnostic in diagnostics.iter_mut().filter(|it| it.severity > Severity::Info && !it.is_live) {
+    let (mut past, mut shelved) = (BTreeMap::new(), BTreeMap::new());
+    for diagnostic in diagnostics.iter_mut().filter(|it| !it.is_live) {
         let Some(file) = files.get(diagnostic.finding.span.source.0 as usize).copied().flatten() else { continue };
         let location = file.source.location();
+        let is_shelved =
+            diagnostic.built.is_none() && *shelved.entry(file.id).or_insert_with(|| is_shelved(&file.source.text));
+        if is_shelved {
+            diagnostic.drop_repair();
+        }
+        if diagnostic.severity == Severity::Info {
+            continue;
+        }
         // What a probe can run depends on the image, which is the first thing to be filled in.
         let may_change = diagnostic.rule.group == Group::Input || diagnostic.rule.id == "probe-command-fails";
         let is_of_form = diagnostic.severity == Severity::Error && may_change;
@@ -48,7 +56,7 @@ pub(super) fn settle(diagnostics: &mut [Diagnostic], repositories: &Repositories
             format!("; `{CUT_OUT}` says that this is a copy from which something was cut")
         } else if diagnostic.built.is_some() {
             continue;
-        } else if is_shelved(&file.source.text) {
+        } else if is_shelved {
             "; its heading says that this file is not applied".to_owned()
         } else if let Some(program) = is_of_form.then(filler).flatten() {
             format!("; `{program}` reads this file, and changes it first")
@@ -135,12 +143,23 @@ fn is_past(source: &Source, repositories: &Repositories) -> bool {
 
 /// Whether the comment that a file begins with says that it is out of use.
 fn is_shelved(text: &str) -> bool {
-    const OPENING: usize = 10;
-    const SAYS: &[&str] = &["kept for reference", "no longer applied", "no longer deployed", "not currently applied"];
-    let mut heading = text.lines().take(OPENING).take_while(|line| line.starts_with('#')).map(str::to_ascii_lowercase);
-    heading.any(|line| {
-        let rest = line.split_once("this file is ").or_else(|| line.split_once("this manifest is "));
-        rest.is_some_and(|(_, rest)| SAYS.iter().any(|it| rest.starts_with(it)) && !rest.contains(" by "))
+    const OPENING: usize = 16;
+    const SAYS: &[&str] = &[
+        "kept for reference",
+        "no longer applied",
+        "no longer deployed",
+        "not currently applied",
+        "retained for reference",
+    ];
+    let lines = text.lines().take(OPENING).map_while(|line| line.strip_prefix('#')).map(str::trim);
+    let heading = lines.map(|line| if line.is_empty() { "." } else { line }).collect::<Vec<_>>().join(" ");
+    heading.to_ascii_lowercase().split('.').enumerate().any(|(number, sentence)| {
+        let of_file = sentence.split_once("this file is ").or_else(|| sentence.split_once("this manifest is "));
+        // What a heading opens with is about its file, too.
+        let opening =
+            || (number == 0).then(|| sentence.trim_start_matches("deprecated").trim_start_matches([':', ' ']));
+        let said = of_file.map(|(_, rest)| rest).or_else(opening);
+        said.is_some_and(|said| SAYS.iter().any(|it| said.starts_with(it)) && !said.contains(" by "))
     })
 }
 
