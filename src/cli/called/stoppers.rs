@@ -18,9 +18,8 @@ pub(in crate::cli) fn stopper_of(manifest: &Path, workload: &str, stoppers: &dyn
     nearest(manifest, &context_of(manifest.parent()?)?, |it| Some(stoppers(it).iter().find(is_it)?.0.clone()))
 }
 
-/// The words of the commands that scale, without those that say where, if the last one scales to no pod.
+/// What the commands of a script scale, if the last one scales to no pod.
 fn stopped_by(script: &str) -> Option<String> {
-    const PLACES: &[&str] = &["--context", "--kubeconfig", "--namespace", "-n"];
     let (before, rest) = script.rsplit_once("--replicas")?;
     // An old ReplicaSet is scaled down for good.
     let mut words = before.rsplit('\n').next().unwrap_or("").split([' ', '/']);
@@ -28,9 +27,22 @@ fn stopped_by(script: &str) -> Option<String> {
         && !words.any(|it| it == "rs" || it == "replicaset");
     let script = stops.then(|| script.replace('\r', "").replace("\\\n", " "))?;
     let commands = script.split(['\n', ';', '&']).filter(|command| command.contains("--replicas"));
-    let words = commands.flat_map(|command| command.split([' ', '\t', '='])).filter(|word| !word.is_empty());
-    let named = [""].into_iter().chain(words.clone()).zip(words).filter(|(before, _)| !PLACES.contains(before));
-    Some(named.map(|(_, word)| filled(word, |name| names_in(name, &script))).collect::<Vec<_>>().join(" "))
+    Some(
+        commands
+            .flat_map(objects_of)
+            .map(|word| filled(word, |name| names_in(name, &script)))
+            .collect::<Vec<_>>()
+            .join(" "),
+    )
+}
+
+/// The words of a command that say what it scales, and not by which program, where, or to how many.
+fn objects_of(command: &str) -> impl Iterator<Item = &str> {
+    const OF_OTHERS: &[&str] = &["--context", "--kubeconfig", "--namespace", "--replicas", "-n"];
+    let (before, rest) = command.split_once("scale").unwrap_or(("", command));
+    let words = rest.split([' ', '\t', '=', ',', '"', '\'']).filter(|word| !word.is_empty());
+    let named = [""].into_iter().chain(words.clone()).zip(words).filter(|(option, _)| !OF_OTHERS.contains(option));
+    named.map(|(_, word)| word).chain(before.contains("xargs").then_some("xargs"))
 }
 
 /// What a script has in a variable, if it says so once and in plain words: `APP=web`, `for app in web api`.
@@ -60,6 +72,8 @@ mod tests {
             ("kubectl --namespace=$NS scale deploy/web --replicas=0", true),
             ("APP=\"api\"\nkubectl scale deploy \"${APP}\" --replicas=0", false),
             ("[ \"$1\" = stop ] && kubectl scale deploy/api --replicas=0", false),
+            ("\"$KUBECTL\" scale deploy/api --replicas=$OLD\n$KUBECTL scale deploy/api --replicas=0", false),
+            ("kubectl get deploy -o name | xargs kubectl scale --replicas=0", true),
             ("APP=web\nkubectl scale deploy/$APP --replicas=0", true),
             ("APP=api\nAPP=$1\nkubectl scale deploy/$APP --replicas=0", true),
             ("for app in api jobs; do\n  kubectl scale deploy/$app --replicas=0\ndone", false),
