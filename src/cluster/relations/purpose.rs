@@ -39,7 +39,10 @@ impl Purpose {
 
     /// What a variant is for, by the folders that lead to it.
     fn of_variant(folders: &str) -> Self {
-        let is_own_machine = |folder: &str| ["local", "minikube"].iter().any(|name| folder.eq_ignore_ascii_case(name));
+        let is_own_machine = |folder: &str| {
+            ["kind", "local", "minikube"].iter().any(|name| folder.eq_ignore_ascii_case(name))
+                || folder.starts_with("kind-")
+        };
         let is_one_of = |folder: &str| {
             let last = folder.rsplit('-').next().unwrap_or(folder);
             OF_VARIANTS.iter().any(|known| last.eq_ignore_ascii_case(known))
@@ -352,6 +355,7 @@ mod tests {
             ("deploy/web-golden.yaml", Purpose::Use),
             ("deploy/local/db.yaml", Purpose::Lesson),
             ("k8s/minikube/db.yaml", Purpose::Lesson),
+            ("deploy/overlays/kind-conformance/db.yaml", Purpose::Lesson),
             ("fixtures/invalid/web.yaml", Purpose::Test),
             ("crates/gateway-e2e/web.yaml", Purpose::Test),
             ("shop/overlays/local", Purpose::Lesson),
