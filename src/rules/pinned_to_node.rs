@@ -44,6 +44,6 @@ fn advice(cluster: &Cluster, workload: WorkloadRef<'_>, forced: Option<&str>) ->
     } else if let Some(condition) = cluster.condition_for_moving(workload) {
         format!("{condition}, remove it")
     } else {
-        "remove it, if all nodes can run its images; or select nodes by a label that several of them have".to_owned()
+        "remove it, if all nodes can run its images and reach what it calls; or select nodes by a label that several of them have".to_owned()
     }
 }

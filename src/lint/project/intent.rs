@@ -40,8 +40,7 @@ pub(super) fn settle<'f>(diagnostics: &mut [Diagnostic], file: impl Fn(SourceId)
                         .or_else(|| reason_for(file, place, 1, NEVER_TWO))
                         .or_else(|| reason_in_heading(file, place, &explains_recreate))
                 };
-                let is_advised = |text: &str| text.contains("recommend") && text.contains("recreate");
-                let in_values = || keys.find_map(|key| reason_at(file(key.source)?, *key, &is_advised));
+                let in_values = || keys.find_map(|key| reason_at(file(key.source)?, *key, &chooses_gap));
                 file(place.source).and_then(reason).or_else(in_values)
             }
             "grace-period-not-positive" => {
@@ -57,7 +56,12 @@ pub(super) fn settle<'f>(diagnostics: &mut [Diagnostic], file: impl Fn(SourceId)
             }
             // The error is a `nodeName` without a need for the node, which no comment makes right.
             "pinned-to-node" if diagnostic.severity < Severity::Error => {
-                let says_so = |text: &str| has_any(text, &[" pin", "#pin"]) && has_any(text, PURPOSE);
+                let says_so = |text: &str| {
+                    has_any(text, &[" pin", "#pin"]) && has_any(text, PURPOSE)
+                        || text.contains(" must ")
+                            && has_any(text, &["on the same node", "on this node"])
+                            && !text.contains(" not ")
+                };
                 keys.chain([&place]).find_map(|at| reason_at(file(at.source)?, *at, &says_so))
             }
             // A claim for one pod is an error on any number of nodes.
@@ -144,6 +148,12 @@ fn accepts_gap(text: &str) -> bool {
         "zero-downtime",
     ];
     has_any(text, &["because", "not ", "n't", "no zero", "trade"]) || !has_any(text, TEACHING) && !has_any(text, HOPING)
+}
+
+/// The same in values, where most comments only tell what a key is for.
+fn chooses_gap(text: &str) -> bool {
+    text.contains("recommend") && text.contains("recreate")
+        || has_any(text, &["no room", "pod in place"]) && !text.contains(" if ") && accepts_gap(text)
 }
 
 /// Whether a sentence of a comment says that the cluster has one node, and not what `ReadWriteOnce` means.
