@@ -9,6 +9,7 @@
 
 mod absent;
 mod accumulate;
+mod charts;
 mod config;
 mod fields;
 mod files;

@@ -578,3 +578,41 @@ fn a_patch_finds_the_objects_of_a_chart_in_the_namespace_of_its_kustomization() 
         }
     }
 }
+
+#[test]
+fn a_patch_may_be_for_what_kustomize_alone_gets_from_a_chart() {
+    let Some((project, write)) = begin_chart("base/charts/web") else { return };
+    let web = web_with("").replace("{name: web}", "{name: web, namespace: {{ .Release.Namespace }} }");
+    write("base/charts/web/templates/web.yaml", &web);
+    write("live/kustomization.yaml", "namespace: shop\nresources: [../base]\npatches: [{path: patch.yaml}]\n");
+    for (more, version, kind, name, found) in [
+        ("", "apps/v1", "Deployment", "web, namespace: shop", &[][..]),
+        ("", "apps/v1", "Deployment", "till", &["error"]),
+        (", apiVersions: [shop.net/v1]", "apps/v1", "Deployment", "till", &[]),
+        (", includeCRDs: true", "apiextensions.k8s.io/v1", "CustomResourceDefinition", "tills.shop.net", &[]),
+        ("", "v1", "Pod", "web-test-connection", &[]),
+    ] {
+        write("base/kustomization.yaml", &format!("helmCharts: [{{name: web{more}}}]\n"));
+        write(
+            "live/patch.yaml",
+            &format!("apiVersion: {version}\nkind: {kind}\nmetadata: {{name: {name}, labels: {{a: b}}}}\n"),
+        );
+        assert_eq!(severities(&project, "kustomization-refused"), found, "{more} {name}");
+    }
+}
+
+#[test]
+fn values_may_give_the_reason_for_a_gap() {
+    let Some((project, write)) = begin_chart("web") else { return };
+    write(
+        "web/templates/web.yaml",
+        &web_with("").replacen("\nspec:\n", "\nspec:\n  strategy: {{ toJson .Values.strategy }}\n", 1),
+    );
+    for (comment, is_meant) in
+        [("The node has no room for another pod.", true), ("The strategy by which pods are replaced.", false)]
+    {
+        write("web/values.yaml", &format!("# {comment}\nstrategy:\n  rollingUpdate:\n    maxUnavailable: 100%\n"));
+        let found = severities(&project, "rollout-drops-all-pods");
+        assert_eq!((found.len(), found == ["info"]), (1, is_meant), "{comment}");
+    }
+}

@@ -170,6 +170,22 @@ fn a_patch_is_not_to_take_away_the_selector_that_it_mends() {
 }
 
 #[test]
+fn an_overlay_gets_the_change_from_the_one_below_it() {
+    let off = "apiVersion: apps/v1\nkind: Deployment\nmetadata: {name: till}\nspec: {revisionHistoryLimit: 5}\n";
+    let folder = project(&[
+        ("base/kustomization.yaml", "resources: [all.yaml]\n"),
+        ("base/all.yaml", &TILL.replace("replicas: 3", "replicas: 3\n  revisionHistoryLimit: 0")),
+        ("eu/kustomization.yaml", "resources: [../base]\npatches: [{path: off.yaml}]\n"),
+        ("eu/off.yaml", off),
+        ("prod/kustomization.yaml", "resources: [../base]\n"),
+        ("prod-us/kustomization.yaml", "resources: [../prod]\n"),
+        ("deploy.sh", "kubectl apply -k prod\nkubectl apply -k prod-us\n"),
+    ]);
+    let report = run(&folder, &["--select", "no-rollback-history", "--output-format", "json"]).1;
+    assert!(report.contains("in prod, prod-us: ") && report.contains("so change it in `prod`, with"), "{report}");
+}
+
+#[test]
 fn of_two_namespaces_the_one_stays_that_is_named() {
     let namespace = |name| format!("apiVersion: v1\nkind: Namespace\nmetadata: {{name: {name}}}\n---\n");
     for names in [["shop", "data"], ["data", "shop"]] {

@@ -293,11 +293,10 @@ fn of_kustomize(root: Node<'_>) -> Vec<Release> {
         };
         let chart = Way { start: Start::Beside, path, place: item.span(), is_optional: false };
         let mut release = Release::new(str_of(item, "releaseName").unwrap_or(name).to_owned(), chart);
-        if str_of(item, "valuesMerge") != Some("replace") {
-            let more = item.get("additionalValuesFiles").into_iter().flat_map(|entry| entry.value.items());
-            let files = item.get("valuesFile").map(|entry| entry.value).into_iter().chain(more);
-            files.filter_map(|file| way(Start::Beside, file)).for_each(|file| release.file(file, "Kustomize"));
-        }
+        let is_replaced = str_of(item, "valuesMerge") == Some("replace") && item.get("valuesInline").is_some();
+        let more = item.get("additionalValuesFiles").into_iter().flat_map(|entry| entry.value.items());
+        let files = item.get("valuesFile").filter(|_| !is_replaced).map(|entry| entry.value).into_iter().chain(more);
+        files.filter_map(|file| way(Start::Beside, file)).for_each(|file| release.file(file, "Kustomize"));
         if let Some(values) = item.get("valuesInline") {
             release.inline.add(values.value, &str::to_owned);
         }

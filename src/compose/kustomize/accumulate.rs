@@ -16,7 +16,7 @@ use super::read::{self, Documents, Input, Rules};
 use super::resources::{objects, unusable};
 use super::state::{Level, State};
 use super::transform::set_marks;
-use super::{Built, Order, chart_path, hash, order, references, rivals, transformers, vars};
+use super::{Built, Order, chart_path, charts, hash, order, references, rivals, transformers, vars};
 use crate::compose::Open;
 use crate::compose::value::{Entry, Node, Value};
 use crate::join::{Join, by_parts};
@@ -318,7 +318,7 @@ impl<'s> Kustomize<'s> {
         }
         for name in ["helmCharts", "helmChartInflationGenerator"] {
             if let Some(charts) = entry(root, name)
-                && !self.add_charts(state, if name == "helmCharts" { items(root, name).len() } else { 0 }, level)
+                && !self.add_charts(state, root, if name == "helmCharts" { items(root, name) } else { &[] }, level)
             {
                 state.leave(Open::adding(charts.key_place, "Helm"));
             }
@@ -327,9 +327,9 @@ impl<'s> Kustomize<'s> {
     }
 
     /// Adds what Helm has made of the charts of a folder; `false` unless all of them are there.
-    fn add_charts(&self, state: &mut State<'s>, count: usize, level: &Level<'_>) -> bool {
-        let mut is_complete = count > 0;
-        for number in 0..count {
+    fn add_charts(&self, state: &mut State<'s>, root: &Node<'s>, charts: &[Node<'s>], level: &Level<'_>) -> bool {
+        let mut is_complete = !charts.is_empty();
+        for (number, chart) in charts.iter().enumerate() {
             let Found::Text(source, text) = (self.files)(&chart_path(level.folder, number)) else {
                 is_complete = false;
                 continue;
@@ -339,7 +339,11 @@ impl<'s> Kustomize<'s> {
             state.inputs.insert(source);
             let documents = self.resources(input);
             let new = objects(&documents, input.place(), state);
-            state.add(new);
+            let maker = Some(charts::maker(root, chart));
+            state.add(new.into_iter().map(|mut object| {
+                object.maker = maker;
+                object
+            }));
         }
         is_complete
     }

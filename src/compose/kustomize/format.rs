@@ -203,6 +203,22 @@ pub(super) fn items<'n, 's>(node: &'n Node<'s>, name: &str) -> &'n [Node<'s>] {
 /// How the help for a path begins that stands where a mapping is wanted.
 pub(crate) const AS_PATH: &str = "write `path: ";
 
+/// Makes texts of numbers and truth values where texts are wanted, as Go's lenient reader does.
+pub(super) fn spell_out(node: &mut Node<'_>, shape: &Shape) {
+    match (shape, &node.value) {
+        (Text, Value::Plain(text)) => node.value = Value::Text(text.clone()),
+        (List(shape), _) => node.items_mut().into_iter().flatten().for_each(|item| spell_out(item, shape)),
+        (Fields(fields), _) => {
+            for entry in node.entries_mut().into_iter().flatten() {
+                if let Some((_, inner)) = fields.iter().find(|(name, _)| entry.key.eq_ignore_ascii_case(name)) {
+                    spell_out(&mut entry.value, inner);
+                }
+            }
+        }
+        _ => {}
+    }
+}
+
 /// Removes what does not fit the format, and says so.
 pub(super) fn check<'s>(node: &mut Node<'s>, shape: &Shape, input: Input<'s>, problems: &mut Vec<Problem>) {
     check_below(None, node, shape, input, problems);

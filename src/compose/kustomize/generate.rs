@@ -2,7 +2,7 @@
 
 use super::files::Found;
 use super::format::{entry, field, help, is_on, items, refused, text};
-use super::object::Object;
+use super::object::{Maker, Object};
 use crate::compose::value::{Entry, Node, Text, Value};
 use crate::model::Problem;
 use crate::source::{Span, to_u32};
@@ -82,6 +82,7 @@ pub(super) fn make<'s>(
         }
     }
     let mut object = Object::new(root);
+    object.maker = Some(Maker::Generator);
     object.is_hashed = !is_set("disableNameSuffixHash");
     Some(object)
 }

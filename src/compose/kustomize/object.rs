@@ -17,6 +17,10 @@ pub struct Object<'s> {
     pub(super) is_hashed: bool,
     /// Whether it was made from files that were not read, so that it has more data than is known.
     pub(super) is_partial: bool,
+    /// Who has made it, if no file has it.
+    pub(super) maker: Option<Maker>,
+    /// Whether a JSON patch has changed it.
+    pub(super) is_restyled: bool,
     /// Where a generator has asked for it in vain: it only stands in, so that what refers to it is not wrong, too.
     pub(super) missed_at: Option<Span>,
     /// The names of `vars` that take a value from it.
@@ -28,6 +32,20 @@ pub struct Object<'s> {
     /// Where the rest of it is, when only its head was read.
     rest: Option<Unread<'s>>,
     past: Arc<Past<'s>>,
+}
+
+/// What makes objects during a build.
+#[derive(Copy, Clone, Debug, PartialEq, Eq)]
+pub(super) enum Maker {
+    /// A generator of ConfigMaps or Secrets.
+    Generator,
+    /// Helm, which has rendered a chart before anybody knew the kustomizations above its own.
+    Chart {
+        /// Whether these may name the namespace to render it for.
+        awaits_namespace: bool,
+        /// Whether Kustomize tells Helm something that may bring other objects than there are here.
+        may_differ: bool,
+    },
 }
 
 /// Where a patch says which version and kind of object it is for.
@@ -64,6 +82,8 @@ impl<'s> Object<'s> {
             root,
             is_hashed: false,
             is_partial: false,
+            maker: None,
+            is_restyled: false,
             missed_at: None,
             variables: Vec::new(),
             sought: Vec::new(),

@@ -1,5 +1,6 @@
 //! `patches`, `patchesStrategicMerge` and `patchesJson6902`: what a patch is, and which objects it changes.
 
+use super::charts;
 use super::format::{self, field, help, is_on, refused};
 use super::lists::{Items, type_of};
 use super::merge::{Directive, Merge, deletes};
@@ -218,6 +219,9 @@ fn meant_by(objects: &[Object<'_>], patch: &Node<'_>, is_open: bool) -> Result<u
     let (version, kind, name) = (said(&["apiVersion"]), said(&["kind"]), said(&["metadata", "name"]));
     let namespace = object::effective_namespace(version, kind, said(&["metadata", "namespace"]));
     let is_it = |object: &Object<'_>| object.api_version() == version && object.is_known_as(kind, namespace, name);
+    let may_be_it = |it: &Object<'_>| {
+        charts::is_in_any_namespace(it) && it.api_version() == version && it.kind() == kind && it.is_or_was(name)
+    };
     let mut found = (0..).zip(objects).filter(|(_, object)| is_it(object));
     let place = patch.at(&["metadata", "name"]).map_or(patch.place, |name| name.place);
     match (found.next(), found.next()) {
@@ -227,7 +231,8 @@ fn meant_by(objects: &[Object<'_>], patch: &Node<'_>, is_open: bool) -> Result<u
             let problem = Problem { related: Some((second.place(), "this is one of them".to_owned())), ..problem };
             Err(Some(help(problem, "write the namespace, or choose them by a `target`")))
         }
-        (None, _) if is_open => Err(None),
+        (None, _) if let Some(index) = objects.iter().position(may_be_it) => Ok(index),
+        (None, _) if is_open || charts::may_bring(objects, kind, name) => Err(None),
         (None, _) => {
             let problem = refused(place, format!("{FINDS_NO} {kind} `{name}`"));
             let alike = objects.iter().filter(|object| object.kind() == kind && object.is_or_was(name));
@@ -324,6 +329,7 @@ fn merge_into<'s>(
         object.remember();
     }
     let old = object.root.clone();
+    merge.is_restyled = object.is_restyled;
     let of = type_of(object.api_version(), object.kind(), merge.schema);
     if !merge.apply(&mut object.root, patch, Items::Replaced, of) || object.is_gone() {
         let object = objects.remove(index);
@@ -363,8 +369,9 @@ fn operate<'s>(object: &mut Object<'s>, operations: &Node<'s>, how: &How<'_, 's>
         object.remember();
     }
     let mut changed = object.clone();
+    changed.is_restyled = true;
     // What the real tool notes about an object stands in its annotations, so these exist.
-    if !changed.earlier().is_empty()
+    if (!changed.earlier().is_empty() || changed.maker.is_some())
         && let Some(metadata) = changed.metadata_mut()
         && metadata.get("annotations").is_none_or(Node::is_null)
     {

@@ -187,7 +187,11 @@ fn take_over<'s>(
     for tree in &parsed.trees {
         // Of two values of a key, a patch of an object has its first one merged. A list of operations has the last.
         let is_object = rules == Rules::Resource && tree.root().value() == yaml::Value::Mapping;
-        let first = if is_object { tree.first_values() } else { BTreeMap::new() };
+        let mut first = if is_object { tree.first_values() } else { BTreeMap::new() };
+        // So has an object's own annotation, which may be there twice.
+        let annotations = || tree.root().at(&["metadata", "annotations"]).filter(|_| is_object);
+        let is_annotation = |key: Span| annotations().is_some_and(|it| it.text_span().contains(key));
+        first.retain(|key, _| !is_annotation(*key));
         let mut reader = Reader { input, rules, carrier, first, shared: HashMap::default() };
         // Kustomize takes an object's own annotations out and writes them anew, into the second ones if there are any.
         let (merged, others): (Vec<_>, Vec<_>) =
@@ -201,11 +205,13 @@ fn take_over<'s>(
             }
             Err(place) => found.errors.push(too_deep(place)),
         }
-        found.duplicates.extend(others.into_iter().cloned().map(|mut duplicate| {
-            duplicate.first = carrier.place(duplicate.first);
-            duplicate.second = carrier.place(duplicate.second);
-            duplicate
-        }));
+        found.duplicates.extend(others.into_iter().filter(|it| !is_annotation(it.second)).cloned().map(
+            |mut duplicate| {
+                duplicate.first = carrier.place(duplicate.first);
+                duplicate.second = carrier.place(duplicate.second);
+                duplicate
+            },
+        ));
     }
 }
 

@@ -85,7 +85,7 @@ fn source<'s>(objects: &mut [Object<'s>], replacement: &Node<'s>) -> Result<Node
         return Err(help(problem, "say `kind`, `name` and `namespace` of the one that is meant"));
     }
     let path = text(source, "fieldPath").unwrap_or("metadata.name");
-    let value = find(&object.root, &parts(path)).filter(|value| !value.is_null()).ok_or_else(|| {
+    let value = at_path(&object.root, path).filter(|value| !value.is_null()).ok_or_else(|| {
         let place = field(source, "fieldPath").map_or(source.place, |path| path.place);
         let problem = refused(place, format!("{} {HAS_NO_FIELD} `{path}`", object.title()));
         let problem = Problem { related: Some((object.place(), "it is this one".to_owned())), ..problem };
@@ -254,6 +254,11 @@ fn parts(path: &str) -> Vec<Part> {
     parts
 }
 
+/// The field that a path names.
+pub(super) fn at_path<'n, 's>(root: &'n Node<'s>, path: &str) -> Option<&'n Node<'s>> {
+    find(root, &parts(path))
+}
+
 /// The field at the end of a path; of several items that fit, the first.
 fn find<'n, 's>(root: &'n Node<'s>, path: &[Part]) -> Option<&'n Node<'s>> {
     path.iter().try_fold(root, |node, part| match part {
@@ -373,7 +378,8 @@ fn set_within_text<'s>(root: &mut Node<'s>, path: &[Part], value: &Node<'s>, opt
 /// real tool keeps.
 fn changed_text(text: &str, path: &[Part], value: &Node<'_>, options: Option<&Node<'_>>) -> Option<String> {
     let mut read = read::documents(Input { source: SourceId::default(), text }, Rules::Resource);
-    let root = read.values.first_mut()?;
+    // The real tool takes the braces of a template for mappings, and may find the field among them.
+    let Some(root) = read.values.first_mut() else { return text.contains("{{").then(|| text.to_owned()) };
     if let Some(found) = find(root, path).filter(|_| value.scalar().is_some()) {
         let mut changed = found.clone();
         set(&mut changed, value, options);
@@ -403,7 +409,11 @@ fn with_word(text: &str, place: Span, word: &Value<'_>) -> Option<String> {
         _ => return None,
     };
     let new = format!("{}{written}{}", text.get(..place.start as usize)?, text.get(place.end as usize..)?);
-    if is_json { json_like(text, &serde_json::from_str(&new).ok()?) } else { Some(new.trim().to_owned()) }
+    // What only begins like JSON is YAML.
+    match serde_json::from_str(&new).ok().filter(|_| is_json) {
+        Some(value) => json_like(text, &value),
+        None => Some(new.trim().to_owned()),
+    }
 }
 
 fn is_json(text: &str) -> bool {
@@ -419,15 +429,12 @@ fn json_like(text: &str, value: &serde_json::Value) -> Option<String> {
     }
 }
 
-/// Replaces the entries of a list of replacements that stand in files of their own.
+/// The replacements in a file of their own. Only its first document is read.
 pub(super) fn of_file(documents: Vec<Node<'_>>) -> Vec<Node<'_>> {
-    documents
-        .into_iter()
-        .flat_map(|document| match &document.value {
-            Value::List(items) => items.to_vec(),
-            _ => vec![document],
-        })
-        .collect()
+    documents.into_iter().next().map_or_default(|document| match &document.value {
+        Value::List(items) => items.to_vec(),
+        _ => vec![document],
+    })
 }
 
 #[cfg(test)]

@@ -86,7 +86,10 @@ impl<'s> State<'s> {
     pub(super) fn merge(&mut self) -> (&mut Vec<Object<'s>>, Merge<'_>) {
         let is_open = self.may_have_more();
         let Self { objects, problems, rivals, work, schema, parts, deleted, .. } = self;
-        (objects, Merge { problems, rivals, work, schema: schema.as_ref(), is_open, parts, deleted })
+        (
+            objects,
+            Merge { problems, rivals, work, schema: schema.as_ref(), is_open, is_restyled: false, parts, deleted },
+        )
     }
 
     /// Adds objects, but none that is there already.

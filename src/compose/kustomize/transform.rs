@@ -100,7 +100,7 @@ impl<'s> Kustomize<'s> {
             }
         }
         for item in items(root, "replicas") {
-            set_replicas(state, item);
+            set_replicas(state, item, &with(REPLICAS, &state.config.replicas));
         }
         for item in items(root, "images").iter().chain(items(root, "imageTags")) {
             set_image(state, item);
@@ -200,7 +200,15 @@ impl<'s> Kustomize<'s> {
         let documents = read::documents(input, Rules::Settings);
         state.problems.extend(documents.errors.into_iter().map(super::syntax));
         for mut replacement in replacements::of_file(documents.values) {
-            format::check(&mut replacement, &format::REPLACEMENT, input, &mut state.problems);
+            let mut problems = Vec::new();
+            format::spell_out(&mut replacement, &format::REPLACEMENT);
+            format::check(&mut replacement, &format::REPLACEMENT, input, &mut problems);
+            // In such a file an unknown field does no harm, unless it stands for one that is needed.
+            let has_source = ["source", "sourceValue"].iter().any(|name| field(&replacement, name).is_some());
+            let is_whole = has_source && !items(&replacement, "targets").is_empty();
+            state
+                .problems
+                .extend(problems.into_iter().filter(|it| !is_whole || !it.message.starts_with(format::UNKNOWN)));
             let is_open = state.may_have_more();
             replacements::apply(&mut state.objects, &replacement, is_open, &mut state.problems);
         }
@@ -372,15 +380,14 @@ static REPLICAS: &[Spec<'static>] = &[
     Spec::new("StatefulSet", "spec/replicas", true),
 ];
 
-pub(super) fn set_replicas<'s>(state: &mut State<'s>, item: &Node<'s>) {
+pub(super) fn set_replicas<'s>(state: &mut State<'s>, item: &Node<'s>, specs: &[Spec<'s>]) {
     let name = text(item, "name").unwrap_or("");
     let zero = Node { value: Value::Plain(Text::Written("0")), place: item.place };
     let count = entry(item, "count").map_or(&zero, |entry| &entry.value);
     let key_place = entry(item, "count").map_or(item.place, |entry| entry.key_place);
-    let specs = with(REPLICAS, &state.config.replicas);
     let mut is_found = false;
     for object in state.objects.iter_mut().filter(|object| object.is_or_was(name)) {
-        for spec in &specs {
+        for spec in specs {
             // What a patch has made another kind of is found, and left as it is.
             is_found |= object.earlier().iter().any(|past| *past.kind == *spec.kind && *past.name == *name);
             if !spec.concerns(object) {

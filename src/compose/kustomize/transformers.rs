@@ -90,7 +90,7 @@ pub(super) fn transform<'s>(
             }
             ("builtin", "ReplicaCountTransformer") => {
                 if let Some(replica) = field(root, "replica") {
-                    set_replicas(state, replica);
+                    set_replicas(state, replica, &specs);
                 }
             }
             ("builtin", "PatchTransformer") => {

@@ -74,7 +74,7 @@ pub(super) fn resolve<'s>(
         };
         let path = field(var, "fieldref").and_then(|reference| text(reference, "fieldPath")).unwrap_or("metadata.name");
         let found = super::fields::split(path, '.').iter().try_fold(&object.root, |node, key| step(node, key));
-        if let Some(value) = found {
+        if let Some(value) = found.or_else(|| super::replacements::at_path(&object.root, path)) {
             values.push((name, value.clone()));
         } else if !object.is_partial {
             let problem = refused(var.place, format!("{} has no field `{path}`", object.title()));

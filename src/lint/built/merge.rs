@@ -168,6 +168,7 @@ impl Project<'_> {
                     || OTHER_EDITS.iter().any(|words| help.starts_with(words))
                     || ADDING.contains(&diagnostic.rule.id))
             {
+                let names = lowest(users, &names);
                 let more = names.len().saturating_sub(NAMED);
                 let names: Vec<String> = names.iter().take(NAMED).map(|name| format!("`{name}`")).collect();
                 let mut note = format!("other overlays use this file, too, so change it in {}", names.join(", "));
@@ -261,6 +262,18 @@ fn leaves_others_alone(rule: &Rule, place: Span, users: &[&World], names: &BTree
 fn are_all_on_top(users: &[&World], names: &BTreeSet<&str>) -> bool {
     let named = || users.iter().filter(|world| names.contains(world.rendering.name.as_str()));
     users.iter().all(|user| named().any(|below| below.rendering.inputs.is_subset(&user.rendering.inputs)))
+}
+
+/// Those of some overlays that are not built upon another one of them, and so get no change from there.
+fn lowest<'n>(users: &[&World], names: &BTreeSet<&'n str>) -> Vec<&'n str> {
+    /// Each is held against each.
+    const MOST: usize = 64;
+    let named: Vec<_> = users.iter().map(|it| &it.rendering).filter(|it| names.contains(it.name.as_str())).collect();
+    let is_on_top = |name: &&str| {
+        let Some(upper) = named.iter().find(|it| it.name == *name) else { return false };
+        named.iter().any(|it| it.inputs.len() < upper.inputs.len() && it.inputs.is_subset(&upper.inputs))
+    };
+    names.iter().copied().filter(|name| named.len() > MOST || !is_on_top(name)).collect()
 }
 
 /// The end of a place: it is the same for a value and for a field with its key.

@@ -30,6 +30,9 @@ impl Carrier<'_> {
         let lost = |field| {
             self.lost_with_list(object, finding.span, container?, field).or_else(|| self.gone_with_list(object, help))
         };
+        if let Some(help) = self.quotes_kept(rule, finding.span) {
+            return Some(help);
+        }
         match rule {
             "service-selects-nothing" | "pdb-selects-nothing" => {
                 let (selector, other) = (object.selector()?, other()?);
@@ -40,9 +43,10 @@ impl Carrier<'_> {
             }
             "misspelled-field" => self.selector_added(object, finding.span),
             "autoscaler-target-missing" => self.target_renamed(object, other()?, help),
-            "object-rejected" => {
-                self.name_spoilt(object, finding.span).or_else(|| self.port_added(object, finding.span))
-            }
+            "object-rejected" => self
+                .name_spoilt(object, finding.span)
+                .or_else(|| self.port_added(object, finding.span))
+                .or_else(|| self.second_value(object, finding.span)),
             "service-target-port-unresolved" => {
                 let other = other()?;
                 let Body::Workload(workload) = &other.body else { return None };
@@ -115,6 +119,36 @@ impl Carrier<'_> {
     fn budget_of_base(&self, [own, other]: [&Object; 2], help: &str) -> Option<String> {
         let note = format!("other overlays may need `{}`: do that to it only by a patch", other.name());
         (self.is_of_base(other)? && !self.is_of_base(own)?).then(|| noted(help, &note))
+    }
+
+    /// A number is refused as a text, and its file has it without quotes.
+    fn quotes_kept(&self, rule: &str, place: Span) -> Option<String> {
+        const OF_VALUES: &[&str] = &["object-rejected", "pdb-rejected", "update-strategy-rejected", "wrong-type"];
+        let place = OF_VALUES.contains(&rule).then_some(place)?;
+        let built = self.text().get(place.start as usize..place.end as usize)?.rsplit(' ').next()?;
+        let written = self.written(self.world.origin(place))?.rsplit(' ').next()?;
+        (written.parse::<i64>().is_ok() && built == format!("\"{written}\"")).then(|| {
+            "take the quotes off the value that this replaces, or write it by a JSON patch: Kustomize keeps them"
+                .to_owned()
+        })
+    }
+
+    /// A patch gives the variable at a place a value in the other way than its base does.
+    fn second_value(&self, object: &Object, place: Span) -> Option<String> {
+        let file_of = |key| {
+            let mut pieces = self.pieces_of(place).iter();
+            Some(pieces.find(|it| self.text().get(it.start as usize..it.end as usize) == Some(key))?.place.source)
+        };
+        let base = self.world.origin(object.span).source;
+        let (patch, old) = match (file_of("value")?, file_of("valueFrom")?) {
+            (one, patch) if one == base && patch != base => (patch, "value"),
+            (patch, other) if other == base && patch != base => (patch, "valueFrom"),
+            _ => return None,
+        };
+        let patch = &self.project.file(patch)?.source.path;
+        Some(format!(
+            "take `{old}` away in `{patch}`, which adds the other one: by `{old}: null`, or `op: remove` in a JSON patch"
+        ))
     }
 
     /// Labels for all give a selector to each `Service`, also to that of Knative.
