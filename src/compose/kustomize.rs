@@ -29,6 +29,7 @@ mod operations;
 mod order;
 mod orders;
 mod patches;
+mod quotes;
 mod read;
 mod references;
 mod replacements;

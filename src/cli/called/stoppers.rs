@@ -27,13 +27,8 @@ fn stopped_by(script: &str) -> Option<String> {
         && !words.any(|it| it == "rs" || it == "replicaset");
     let script = stops.then(|| script.replace('\r', "").replace("\\\n", " "))?;
     let commands = script.split(['\n', ';', '&']).filter(|command| command.contains("--replicas"));
-    Some(
-        commands
-            .flat_map(objects_of)
-            .map(|word| filled(word, |name| names_in(name, &script)))
-            .collect::<Vec<_>>()
-            .join(" "),
-    )
+    let named = commands.flat_map(objects_of).map(|word| filled(word, |name| names_in(name, &script)));
+    Some(named.collect::<Vec<_>>().join(" "))
 }
 
 /// The words of a command that say what it scales, and not by which program, where, or to how many.
@@ -58,8 +53,9 @@ fn names_in<'s>(variable: &str, script: &'s str) -> Option<&'s str> {
 
 fn may_mean(named: &str, workload: &str) -> bool {
     const FOR_ANY: &[&str] = &["--all", "--filename", "--selector", "-f", "-l", "xargs"];
-    let mut words = named.split([' ', '/', '"', '\'', '`']);
-    words.any(|word| word == workload || word.contains(['$', '<', '{']) || FOR_ANY.contains(&word))
+    named
+        .split([' ', '/', '"', '\'', '`'])
+        .any(|word| word == workload || word.contains(['$', '<', '{']) || FOR_ANY.contains(&word))
 }
 
 #[cfg(test)]

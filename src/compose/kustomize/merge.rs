@@ -6,11 +6,11 @@ use std::sync::Arc;
 use super::format::{help, refused};
 use super::keyed;
 use super::lists::{Items, Type};
+use super::quotes::Quotes;
 use super::rivals::{self, Rivals};
-use crate::compose::value::{Entry, Node, Text, Value};
+use crate::compose::value::{Entry, Node, Value};
 use crate::model::Problem;
 use crate::source::{SourceId, Span};
-use crate::yaml;
 
 /// Lays patches over objects, and notes what cannot be done or has no effect.
 pub(super) struct Merge<'m> {
@@ -23,8 +23,8 @@ pub(super) struct Merge<'m> {
     pub(super) schema: Option<&'m Node<'m>>,
     /// Whether there may be more objects than are known, since something could not be built.
     pub(super) is_open: bool,
-    /// Whether the object that is patched has been through JSON, which leaves only the quotes that are needed.
-    pub(super) is_restyled: bool,
+    /// Those of the object that is patched.
+    pub(super) quotes: Quotes,
     /// The files of patches that the kustomization names.
     pub(super) parts: &'m BTreeSet<SourceId>,
     /// The objects that patches have deleted, by kind and name, and the patches.
@@ -80,11 +80,9 @@ impl Merge<'_> {
                     }
                 },
             },
-            // Source: kyaml `yaml/fns.go`, `FieldSetter`: a field keeps its style.
-            (Value::Text(old), Value::Plain(new)) if self.is_quoted(old, base.place) => {
-                *base = Node { value: Value::Text(new.clone()), place: patch.place };
+            (Value::Plain(_) | Value::Text(_), Value::Plain(_) | Value::Text(_)) => {
+                *base = self.quotes.replace(base, patch)
             }
-            (Value::Plain(_) | Value::Text(_), Value::Plain(_) | Value::Text(_)) => *base = patch.clone(),
             (old, new) => {
                 let (old, new) = (name_of(old), name_of(new));
                 let problem = refused(patch.place, format!("this is {new}, and what it is to change is {old}"));
@@ -94,11 +92,6 @@ impl Merge<'_> {
             }
         }
         true
-    }
-
-    fn is_quoted(&self, text: &Text<'_>, place: Span) -> bool {
-        let has_quotes = matches!(text, Text::Written(text) if text.len() + 2 == (place.end - place.start) as usize);
-        has_quotes && (!self.is_restyled || !yaml::is_string(text))
     }
 
     /// Lays the entries of one mapping over those of another one.

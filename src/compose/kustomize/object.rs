@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
+use super::quotes::Quotes;
 use super::read::{Head, Unread};
 use crate::compose::Copied;
 use crate::compose::value::{Node, Text, Value};
@@ -19,8 +20,7 @@ pub struct Object<'s> {
     pub(super) is_partial: bool,
     /// Who has made it, if no file has it.
     pub(super) maker: Option<Maker>,
-    /// Whether a JSON patch has changed it.
-    pub(super) is_restyled: bool,
+    pub(super) quotes: Quotes,
     /// Where a generator has asked for it in vain: it only stands in, so that what refers to it is not wrong, too.
     pub(super) missed_at: Option<Span>,
     /// The names of `vars` that take a value from it.
@@ -83,7 +83,7 @@ impl<'s> Object<'s> {
             is_hashed: false,
             is_partial: false,
             maker: None,
-            is_restyled: false,
+            quotes: Quotes::default(),
             missed_at: None,
             variables: Vec::new(),
             sought: Vec::new(),

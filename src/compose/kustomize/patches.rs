@@ -7,6 +7,7 @@ use super::merge::{Directive, Merge, deletes};
 use super::misses::{of_other_kind, of_same_makers, other_name};
 use super::object::{self, Object};
 use super::operations;
+use super::quotes::Quotes;
 use super::read::{Documents, HEAD};
 use super::rivals;
 use super::select::Selector;
@@ -329,9 +330,11 @@ fn merge_into<'s>(
         object.remember();
     }
     let old = object.root.clone();
-    merge.is_restyled = object.is_restyled;
     let of = type_of(object.api_version(), object.kind(), merge.schema);
-    if !merge.apply(&mut object.root, patch, Items::Replaced, of) || object.is_gone() {
+    merge.quotes = std::mem::take(&mut object.quotes);
+    let is_left = merge.apply(&mut object.root, patch, Items::Replaced, of);
+    object.quotes = std::mem::take(&mut merge.quotes);
+    if !is_left || object.is_gone() {
         let object = objects.remove(index);
         merge.deleted.push((object.kind().to_owned(), object.name().to_owned(), patch.place));
         return;
@@ -369,7 +372,7 @@ fn operate<'s>(object: &mut Object<'s>, operations: &Node<'s>, how: &How<'_, 's>
         object.remember();
     }
     let mut changed = object.clone();
-    changed.is_restyled = true;
+    changed.quotes = Quotes::after_json();
     // What the real tool notes about an object stands in its annotations, so these exist.
     if (!changed.earlier().is_empty() || changed.maker.is_some())
         && let Some(metadata) = changed.metadata_mut()

@@ -188,7 +188,7 @@ fn take_over<'s>(
         // Of two values of a key, a patch of an object has its first one merged. A list of operations has the last.
         let is_object = rules == Rules::Resource && tree.root().value() == yaml::Value::Mapping;
         let mut first = if is_object { tree.first_values() } else { BTreeMap::new() };
-        // So has an object's own annotation, which may be there twice.
+        // An object's own annotation may be there twice, and has the last.
         let annotations = || tree.root().at(&["metadata", "annotations"]).filter(|_| is_object);
         let is_annotation = |key: Span| annotations().is_some_and(|it| it.text_span().contains(key));
         first.retain(|key, _| !is_annotation(*key));
@@ -205,13 +205,12 @@ fn take_over<'s>(
             }
             Err(place) => found.errors.push(too_deep(place)),
         }
-        found.duplicates.extend(others.into_iter().filter(|it| !is_annotation(it.second)).cloned().map(
-            |mut duplicate| {
-                duplicate.first = carrier.place(duplicate.first);
-                duplicate.second = carrier.place(duplicate.second);
-                duplicate
-            },
-        ));
+        let refused = others.into_iter().filter(|it| !is_annotation(it.second));
+        found.duplicates.extend(refused.cloned().map(|mut duplicate| {
+            duplicate.first = carrier.place(duplicate.first);
+            duplicate.second = carrier.place(duplicate.second);
+            duplicate
+        }));
     }
 }
 

@@ -10,6 +10,7 @@ use super::config::Config;
 use super::format::{help, refused};
 use super::merge::Merge;
 use super::object::Object;
+use super::quotes::Quotes;
 use super::read::Documents;
 use super::rivals::Rivals;
 use super::vars;
@@ -88,7 +89,16 @@ impl<'s> State<'s> {
         let Self { objects, problems, rivals, work, schema, parts, deleted, .. } = self;
         (
             objects,
-            Merge { problems, rivals, work, schema: schema.as_ref(), is_open, is_restyled: false, parts, deleted },
+            Merge {
+                problems,
+                rivals,
+                work,
+                schema: schema.as_ref(),
+                is_open,
+                quotes: Quotes::default(),
+                parts,
+                deleted,
+            },
         )
     }
 
