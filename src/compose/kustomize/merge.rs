@@ -81,7 +81,7 @@ impl Merge<'_> {
                 },
             },
             (Value::Plain(_) | Value::Text(_), Value::Plain(_) | Value::Text(_)) => {
-                *base = self.quotes.replace(base, patch)
+                *base = self.quotes.replace(base, patch);
             }
             (old, new) => {
                 let (old, new) = (name_of(old), name_of(new));

@@ -71,10 +71,17 @@ pub(super) fn step(entry: &Entry<'_>, shape: &Shape, above: Above<'_>, before: O
             _ if has("target") && knows(&SELECTOR, key) => "move it under `target`",
             _ if usual().any(|(name, _)| *name == "secretGenerator") => "move it into the item of its generator",
             Some(first) if key == "spec" && has(&first.key) => "remove this line, and indent less what is under it",
+            _ if has("resources") && entry.value.items().iter().any(is_manifest) => {
+                "name these files in `resources`, or in `patches` if they are patches: without this list they are left out"
+            }
             _ => "remove it: `kustomize build` accepts no unknown field",
         };
         step.to_owned()
     })
+}
+
+fn is_manifest(item: &Node<'_>) -> bool {
+    item.as_str().and_then(|path| path.rsplit_once('.')).is_some_and(|(_, ending)| matches!(ending, "yaml" | "yml"))
 }
 
 fn renamed(entry: &Entry<'_>, shape: &Shape) -> Option<String> {
