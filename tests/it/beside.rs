@@ -1455,6 +1455,24 @@ fn a_heading_may_say_that_its_file_is_out_of_use() {
 }
 
 #[test]
+fn a_heading_may_say_of_each_budget_that_it_is_meant_to_block() {
+    for (heading, errors) in
+        [("Both hold sessions. They deliberately block drains.", 0), ("This deliberately blocks drains.", 1)]
+    {
+        let budgets = format!("# {heading}\n{BLOCKING}---\n{}", BLOCKING.replace("tide", "pond"));
+        let web = deployment("          image: example/tide:1");
+        let folder =
+            project(&[("tide.yaml", &web), ("pond.yaml", &web.replace("tide", "pond")), ("pdb.yaml", &budgets)]);
+        let report = run(&folder, &["--select", "pdb-blocks-eviction", "--output-format", "concise"]).1;
+        assert_eq!(
+            [report.matches("error[").count(), report.matches("info[").count()],
+            [errors, 2 - errors],
+            "{report}"
+        );
+    }
+}
+
+#[test]
 fn a_slip_in_a_path_is_named() {
     for (written, meant) in [(".tide.yaml", "tide.yaml"), ("../services", "../service")] {
         let files = [
