@@ -156,8 +156,8 @@ impl<'t> Printer<'t> {
 
     /// A number or truth value.
     fn plain(&mut self, text: &Text<'_>, place: Span) -> bool {
-        let is_usual = !text.starts_with('0') && text.bytes().all(|byte| byte.is_ascii_digit()) || &**text == "true";
-        if self.look == Look::Canonical && !is_usual {
+        let is_usual = || !text.starts_with('0') && text.bytes().all(|byte| byte.is_ascii_digit()) || &**text == "true";
+        if self.look == Look::Canonical && !is_usual() {
             let value = yaml::canonical(text);
             if value != **text {
                 self.text.push_str(&value);

@@ -182,16 +182,20 @@ fn values(text: &str) -> Vec<serde_json::Value> {
         assert_eq!(parsed.error, None, "{text}");
         values.extend(parsed.trees.iter().map(|tree| serde_json::from_str(&tree.root().to_json()).unwrap()));
     }
-    values.iter_mut().for_each(as_floats);
+    values.iter_mut().for_each(as_whole_numbers);
     values
 }
 
 /// To kubectl `1e3` and `1000` are one number.
-fn as_floats(value: &mut serde_json::Value) {
+fn as_whole_numbers(value: &mut serde_json::Value) {
     match value {
-        serde_json::Value::Number(number) => *value = number.as_f64().into(),
-        serde_json::Value::Array(items) => items.iter_mut().for_each(as_floats),
-        serde_json::Value::Object(fields) => fields.values_mut().for_each(as_floats),
+        serde_json::Value::Number(number) if number.is_f64() => {
+            if let Ok(whole) = number.to_string().trim_end_matches(".0").parse::<i64>() {
+                *value = whole.into();
+            }
+        }
+        serde_json::Value::Array(items) => items.iter_mut().for_each(as_whole_numbers),
+        serde_json::Value::Object(fields) => fields.values_mut().for_each(as_whole_numbers),
         _ => {}
     }
 }

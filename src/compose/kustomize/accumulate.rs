@@ -8,7 +8,7 @@ use foldhash::{HashMap, HashSet};
 
 use super::fields::Spec;
 use super::files::{Files, Found, Links, Scripts, Within, is_remote, join};
-use super::format::{self, UNKNOWN, entry, field, help, items, refused};
+use super::format::{self, entry, field, help, items, refused};
 use super::generate::{self, Kind};
 use super::load::{self, Kustomization, Named, Unusable};
 use super::object::Object;
@@ -290,10 +290,9 @@ impl<'s> Kustomize<'s> {
             let documents = read::documents(input, Rules::Settings);
             state.problems.extend(documents.errors.into_iter().map(super::syntax));
             for mut file in documents.values {
-                let known = state.problems.len();
-                format::check(&mut file, &format::CONFIGURATION, input, &mut state.problems);
-                let unknown = state.problems.iter_mut().skip(known);
-                unknown.filter(|problem| problem.message.starts_with(UNKNOWN)).for_each(format::is_new);
+                let mut misfits = format::check(&mut file, &format::CONFIGURATION, input);
+                misfits.fields.iter_mut().for_each(format::is_new);
+                state.problems.extend(misfits.fields.into_iter().chain(misfits.types));
                 state.config.add(&file);
             }
         }

@@ -26,6 +26,7 @@ pub(super) fn is_in_any_namespace(object: &Object<'_>) -> bool {
 
 /// Whether one of the charts among some objects may bring another one. Definitions and tests are never rendered here.
 pub(super) fn may_bring(objects: &[Object<'_>], kind: &str, name: &str) -> bool {
-    let is_left_out = ["CustomResourceDefinition", "Pod"].contains(&kind) || name.contains("test");
+    let is_left_out =
+        ["CustomResourceDefinition", "Pod"].contains(&kind) || name.split('-').any(|it| it.starts_with("test"));
     objects.iter().any(|it| matches!(it.maker, Some(Maker::Chart { may_differ, .. }) if may_differ || is_left_out))
 }

@@ -219,18 +219,21 @@ pub(super) fn spell_out(node: &mut Node<'_>, shape: &Shape) {
     }
 }
 
-/// Removes what does not fit the format, and says so.
-pub(super) fn check<'s>(node: &mut Node<'s>, shape: &Shape, input: Input<'s>, problems: &mut Vec<Problem>) {
-    check_below(None, node, shape, input, problems);
+/// What does not fit the format. Readers differ in whether they mind unknown fields.
+#[derive(Default)]
+pub(super) struct Misfits {
+    pub(super) types: Vec<Problem>,
+    pub(super) fields: Vec<Problem>,
 }
 
-fn check_below<'s>(
-    above: Above<'_>,
-    node: &mut Node<'s>,
-    shape: &Shape,
-    input: Input<'s>,
-    problems: &mut Vec<Problem>,
-) {
+/// Removes values of the wrong type.
+pub(super) fn check<'s>(node: &mut Node<'s>, shape: &Shape, input: Input<'s>) -> Misfits {
+    let mut misfits = Misfits::default();
+    check_below(None, node, shape, input, &mut misfits);
+    misfits
+}
+
+fn check_below<'s>(above: Above<'_>, node: &mut Node<'s>, shape: &Shape, input: Input<'s>, misfits: &mut Misfits) {
     if node.is_null() {
         return;
     }
@@ -241,7 +244,10 @@ fn check_below<'s>(
         (Texts, Value::Map(_)) => {
             if let Some(entries) = node.entries_mut() {
                 for entry in entries.iter_mut() {
-                    check(&mut entry.value, &Text, input, problems);
+                    if entry.value.is_null() {
+                        entry.value = Node::text("", entry.value.place);
+                    }
+                    check_below(None, &mut entry.value, &Text, input, misfits);
                 }
                 entries.retain(|entry| !entry.value.is_null());
             }
@@ -250,7 +256,7 @@ fn check_below<'s>(
         (List(shape), Value::List(_)) => {
             if let Some(items) = node.items_mut() {
                 for item in items.iter_mut() {
-                    check_below(above, item, shape, input, problems);
+                    check_below(above, item, shape, input, misfits);
                 }
                 items.retain(|item| !item.is_null());
             }
@@ -261,10 +267,10 @@ fn check_below<'s>(
             for entry in node.entries_mut().into_iter().flatten() {
                 if let Some((name, inner)) = fields.iter().find(|(name, _)| entry.key.eq_ignore_ascii_case(name)) {
                     before = Some(*name);
-                    check_below(Some((shape, name)), &mut entry.value, inner, input, problems);
+                    check_below(Some((shape, name)), &mut entry.value, inner, input, misfits);
                 } else {
-                    let problem = refused(entry.key_place, format!("{UNKNOWN} `{}` here", entry.key));
-                    problems.push(help(problem, unknown::step(entry, shape, above, before)));
+                    let problem = refused(entry.key_place, format!("there is no field `{}` here", entry.key));
+                    misfits.fields.push(help(problem, unknown::step(entry, shape, above, before)));
                 }
             }
             return;
@@ -278,15 +284,12 @@ fn check_below<'s>(
     let problem = wrong_type(node, wanted, input);
     // `patches` was a list of paths once.
     let is_path = knows(shape, "path");
-    problems.push(match node.as_str().filter(|written| is_path && !written.contains('\n')) {
+    misfits.types.push(match node.as_str().filter(|written| is_path && !written.contains('\n')) {
         Some(path) => help(problem, format!("{AS_PATH}{}`", path.strip_prefix("path:").unwrap_or(path))),
         None => problem,
     });
     node.value = Value::Null;
 }
-
-/// How the message about an unknown field begins.
-pub(super) const UNKNOWN: &str = "there is no field";
 
 /// Says of an unknown field that older versions take it, so that what they build counts as well.
 /// Source: <https://github.com/kubernetes-sigs/kustomize/pull/5550>.

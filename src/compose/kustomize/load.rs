@@ -80,7 +80,8 @@ fn read(input: Input<'_>) -> Kustomization<'_> {
     let mut problems: Vec<_> = documents.errors.into_iter().map(super::syntax).collect();
     let nothing = Node { value: Value::Null, place: input.place() };
     let mut root = documents.values.into_iter().next().unwrap_or(nothing);
-    format::check(&mut root, &KUSTOMIZATION, input, &mut problems);
+    let misfits = format::check(&mut root, &KUSTOMIZATION, input);
+    problems.extend(misfits.fields.into_iter().chain(misfits.types));
     let is_component = text(&root, "kind") == Some("Component");
     let version = if is_component { "v1alpha1" } else { "v1beta1" };
     let version = format!("kustomize.config.k8s.io/{version}");

@@ -9,7 +9,7 @@ use super::lists::{Items, Type};
 use super::quotes::Quotes;
 use super::rivals::{self, Rivals};
 use crate::compose::value::{Entry, Node, Value};
-use crate::model::Problem;
+use crate::model::{Problem, ProblemKind};
 use crate::source::{SourceId, Span};
 
 /// Lays patches over objects, and notes what cannot be done or has no effect.
@@ -37,6 +37,18 @@ const DIRECTIVE: &str = "$patch";
 /// Whether a patch, or an item of one, says that what it names is to go.
 pub(super) fn deletes(patch: &Node<'_>) -> bool {
     patch.get(DIRECTIVE).and_then(Node::scalar).is_some_and(|said| **said == *"delete")
+}
+
+/// What is wrong with a patch that is to take the place of a whole object: the real tool throws the result away.
+/// Source: kustomize `api/resource/resource.go`, `ApplyFilter`.
+pub(super) fn replaces_all(patch: &Node<'_>) -> Option<Problem> {
+    let said = patch.get(DIRECTIVE).filter(|said| said.as_str() == Some("replace"))?;
+    let message = "`$patch: replace` has no effect on a whole object: it stays as it was";
+    let problem = Problem { kind: ProblemKind::WithoutEffect, ..refused(said.place, message) };
+    Some(help(
+        problem,
+        "move this line into each mapping that is to be replaced, such as `spec`, and compare the builds",
+    ))
 }
 
 /// What a patch says is to be done with the place that it is for.

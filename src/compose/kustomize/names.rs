@@ -3,7 +3,6 @@
 use super::fields::{Missing, Spec, visit};
 use super::object::{Affix, Object};
 use crate::compose::value::{Node, Text};
-use crate::source::Span;
 
 /// Which subjects of a binding follow `namespace`.
 #[derive(Copy, Clone, Debug, PartialEq, Eq)]
@@ -105,11 +104,6 @@ fn affixed(affix: Affix, added: &str, name: &str) -> String {
 
 /// What gets prefixes and suffixes.
 pub(super) static NAMES: &[Spec<'static>] = &[Spec::new("", "metadata/name", false)];
-
-/// Sets a field of an object to a value that a place decided.
-pub(super) fn set_field<'s>(object: &mut Object<'s>, path: &str, value: &Node<'s>, key_place: Span) {
-    visit(&mut object.root, path, Missing::Text(key_place), &mut |node| *node = value.clone());
-}
 
 /// Puts objects that have no namespace into one.
 pub(super) fn fill_namespace<'s>(objects: &mut [Object<'s>], namespace: &Node<'s>) {

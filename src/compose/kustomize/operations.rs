@@ -1,7 +1,7 @@
 //! JSON patches: lists of operations on fields that are named by their path.
 //!
 //! Source: <https://www.rfc-editor.org/rfc/rfc6902>, and what the library of the real tool makes of it: `replace` of a key
-//! that is not there adds it, and a path without its first `/` loses its first part.
+//! that is not there adds it, `copy` of one gives `null`, and a path without its first `/` loses its first part.
 
 use super::format::{help, refused};
 use crate::compose::value::{Entry, Node, Text, Value};
@@ -47,7 +47,13 @@ fn apply_one<'s>(root: &mut Node<'s>, operation: &Node<'s>) -> Result<(), Proble
             let value = if name == "move" {
                 remove(root, &from, from_place)?
             } else {
-                find(root, &from).cloned().ok_or_else(|| missing(root, &from, from_place))?
+                let is_key = from
+                    .split_last()
+                    .and_then(|(_, above)| find(root, above))
+                    .is_some_and(|it| matches!(it.value, Value::Map(_)));
+                let nothing =
+                    is_key.then_some(Node { value: Value::Null, place: Span { end: from_place.start, ..from_place } });
+                find(root, &from).cloned().or(nothing).ok_or_else(|| missing(root, &from, from_place))?
             };
             insert(root, &path, value, place)
         }
@@ -124,7 +130,7 @@ fn insert<'s>(root: &mut Node<'s>, path: &[String], value: Node<'s>, place: Span
         node.set(Text::from(last.to_owned()), place, value);
         return Ok(());
     };
-    let at = if last == "-" { Some(items.len()) } else { index(last, items.len()) };
+    let at = if last == "-" { Some(items.len()) } else { index(last, items.len() + 1) };
     match at.filter(|at| *at <= items.len()) {
         Some(at) => items.insert(at, value),
         None => return Err(no_item(last, items.len(), place)),

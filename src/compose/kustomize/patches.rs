@@ -3,7 +3,7 @@
 use super::charts;
 use super::format::{self, field, help, is_on, refused};
 use super::lists::{Items, type_of};
-use super::merge::{Directive, Merge, deletes};
+use super::merge::{Directive, Merge, deletes, replaces_all};
 use super::misses::{of_other_kind, of_same_makers, other_name};
 use super::object::{self, Object};
 use super::operations;
@@ -54,7 +54,7 @@ impl<'s> Patch<'s> {
         let pieces = unlisted(read.values);
         for patch in &pieces {
             let has = |path: &[&str]| patch.at(path).and_then(Node::scalar).is_some_and(|text| !text.is_empty());
-            if patch.get("op").is_some() {
+            if patch.get("op").is_some() && !has(&["kind"]) {
                 problems.push(help(refused(patch.place, "a JSON patch is a list"), "write a dash in front: `- op: …`"));
                 return None;
             }
@@ -63,6 +63,7 @@ impl<'s> Patch<'s> {
                     refused(patch.place, "a patch needs both `kind` and `metadata.name`, even one with a `target`");
                 let step = match patch.as_str() {
                     Some(_) => "write `path` in place of `patch`, if this is the name of a file",
+                    None if has(&["kind"]) => "write `metadata.name`; with a `target` any name will do",
                     None => "write `kind` and `metadata.name`, or a list of operations",
                 };
                 problems.push(help(problem, step));
@@ -150,6 +151,7 @@ pub(super) fn apply<'s>(objects: &mut Vec<Object<'s>>, patch: &Patch<'s>, how: &
                 operate(object, operations, how, merge);
             }
         }
+        (Patch::Operations(operations), None) if operations.items().is_empty() => {}
         (Patch::Operations(operations), None) => {
             let problem = refused(operations.place, "a JSON patch does not say which object it is for");
             let step = "add `target: {kind: KIND, name: NAME}` to its item, which has to be one of `patches`";
@@ -328,6 +330,9 @@ fn merge_into<'s>(
     let (may_rename, may_change_kind) = (may("allowNameChange"), may("allowKindChange"));
     if may_rename || may_change_kind {
         object.remember();
+    }
+    if let Some(problem) = replaces_all(patch) {
+        return merge.problems.push(problem);
     }
     let old = object.root.clone();
     let of = type_of(object.api_version(), object.kind(), merge.schema);

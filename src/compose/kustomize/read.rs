@@ -137,6 +137,11 @@ pub(super) fn documents(input: Input<'_>, rules: Rules) -> Documents<'_> {
     read(input, input.text, rules, &Carrier::Same)
 }
 
+/// Whether an entry that may be a path is the document itself.
+pub(super) fn is_inline(entry: &str) -> bool {
+    entry.contains('\n') || entry.contains(": ") || entry.starts_with("{\"")
+}
+
 /// Reads the documents of a text that is itself a value in a file: a patch in a kustomization.
 pub(super) fn inner<'s>(input: Input<'s>, value: &Node<'s>, rules: Rules) -> Documents<'s> {
     let Some(text) = value.as_text() else { return Documents::default() };

@@ -296,8 +296,11 @@ impl<'s> Walk<'_, 's> {
                     }
                     node.set(Text::from(key.clone()), self.place, self.made(rest));
                 }
-                if let Some(next) = node.get_mut(key) {
-                    self.enter(next, rest);
+                let Some(next) = node.get_mut(key) else { return };
+                match next.as_str().filter(|_| !rest.is_empty()) {
+                    // Behind `*`, or within a second text, the real tool finds the field and changes a copy.
+                    Some(text) => self.count += usize::from(changed_text(text, rest, self.value, None).is_some()),
+                    None => self.enter(next, rest),
                 }
             }
             Part::Index(index) => {

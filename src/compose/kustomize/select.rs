@@ -172,15 +172,15 @@ fn fits_dots(wanted: &str, text: &str) -> bool {
 
 /// Prepares a regular expression; an error says what is wrong with it in one line.
 pub(super) fn expression(text: &str) -> Result<Regex, String> {
-    Regex::new(&with_plain_braces(text)).map_err(|error| {
+    Regex::new(&with_plain_signs(text)).map_err(|error| {
         let text = error.to_string();
         let last = text.lines().last().unwrap_or("").trim();
         last.strip_prefix("error: ").unwrap_or(last).to_owned()
     })
 }
 
-/// A brace that begins no number of repetitions is one for Go, as in `${name}`.
-fn with_plain_braces(text: &str) -> String {
+/// To Go, a brace that begins no number of repetitions is a plain one, as in `${name}`, and so is the dash of `[\w-.]`.
+fn with_plain_signs(text: &str) -> String {
     let mut plain = String::with_capacity(text.len());
     let mut rest = text;
     while let Some(at) = rest.find(['\\', '{']) {
@@ -197,6 +197,9 @@ fn with_plain_braces(text: &str) -> String {
         let length = from.chars().take(if is_escape { 2 } else { 1 }).map(char::len_utf8).sum();
         let (taken, behind) = from.split_at(length);
         plain.push_str(taken);
+        if matches!(taken, "\\w" | "\\d" | "\\s") && behind.starts_with('-') {
+            plain.push('\\');
+        }
         rest = behind;
     }
     plain + rest
@@ -291,7 +294,7 @@ pub(super) fn is_named(node: &Node<'_>, object: &Object<'_>) -> bool {
 
 #[cfg(test)]
 mod tests {
-    use super::{Operator, Pattern, Requirement, expression, with_plain_braces};
+    use super::{Operator, Pattern, Requirement, expression, with_plain_signs};
 
     #[test]
     fn dots_fit_what_the_expression_would() {
@@ -309,8 +312,8 @@ mod tests {
 
     #[test]
     fn braces_are_counts_or_plain() {
-        assert_eq!(with_plain_braces("\\${name}-a{2,3}"), "\\$\\{name}-a{2,3}");
-        assert_eq!(with_plain_braces("\\{a\\"), "\\{a\\");
+        assert_eq!(with_plain_signs("\\${name}-a{2,3}"), "\\$\\{name}-a{2,3}");
+        assert_eq!(with_plain_signs("\\{a\\"), "\\{a\\");
     }
 
     #[test]

@@ -3,7 +3,7 @@
 use foldhash::HashMap;
 
 use super::accumulate::Kustomize;
-use super::fields::{Spec, together};
+use super::fields::{Missing, Spec, together, visit};
 use super::files::Found;
 use super::format::{self, entry, field, help, is_on, items, refused, text};
 use super::images::{IMAGES, Image};
@@ -103,7 +103,7 @@ impl<'s> Kustomize<'s> {
             set_replicas(state, item, &with(REPLICAS, &state.config.replicas));
         }
         for item in items(root, "images").iter().chain(items(root, "imageTags")) {
-            set_image(state, item);
+            set_image(state, item, &with(IMAGES, &state.config.images));
         }
         let known = state.problems.len();
         for item in items(root, "replacements") {
@@ -127,8 +127,7 @@ impl<'s> Kustomize<'s> {
     /// An item of `patchesStrategicMerge`: the patch itself, or its path. Says whether there is anything in it.
     fn patch_by_name(&self, state: &mut State<'s>, input: Input<'s>, entry: &Node<'s>, level: &Level<'_>) -> bool {
         let written = entry.as_str().unwrap_or("");
-        let is_text = written.contains('\n') || written.contains(": ");
-        let (text, documents) = if is_text {
+        let (text, documents) = if read::is_inline(written) {
             (written, read::inner(input, entry, Rules::Resource))
         } else {
             let Some(input) = self.part(state, entry, level) else { return true };
@@ -200,15 +199,12 @@ impl<'s> Kustomize<'s> {
         let documents = read::documents(input, Rules::Settings);
         state.problems.extend(documents.errors.into_iter().map(super::syntax));
         for mut replacement in replacements::of_file(documents.values) {
-            let mut problems = Vec::new();
             format::spell_out(&mut replacement, &format::REPLACEMENT);
-            format::check(&mut replacement, &format::REPLACEMENT, input, &mut problems);
+            let misfits = format::check(&mut replacement, &format::REPLACEMENT, input);
             // In such a file an unknown field does no harm, unless it stands for one that is needed.
             let has_source = ["source", "sourceValue"].iter().any(|name| field(&replacement, name).is_some());
             let is_whole = has_source && !items(&replacement, "targets").is_empty();
-            state
-                .problems
-                .extend(problems.into_iter().filter(|it| !is_whole || !it.message.starts_with(format::UNKNOWN)));
+            state.problems.extend(misfits.fields.into_iter().filter(|_| !is_whole).chain(misfits.types));
             let is_open = state.may_have_more();
             replacements::apply(&mut state.objects, &replacement, is_open, &mut state.problems);
         }
@@ -394,11 +390,16 @@ pub(super) fn set_replicas<'s>(state: &mut State<'s>, item: &Node<'s>, specs: &[
                 continue;
             }
             is_found = true;
-            names::set_field(object, &spec.path, count, key_place);
+            let missing = if spec.create { Missing::Text(key_place) } else { Missing::Leave };
+            visit(&mut object.root, &spec.path, missing, &mut |node| *node = count.clone());
         }
     }
     if !is_found && !state.may_have_more() {
         let place = field(item, "name").map_or(item.place, |name| name.place);
+        if specs.is_empty() {
+            let problem = refused(place, "this transformer does not say whose replicas it sets");
+            return state.problems.push(help(problem, "write `fieldSpecs: [{path: spec/replicas, create: true}]`"));
+        }
         let is_meant = |object: &&Object<'s>| object.is_or_was(name) && OTHER_WORKLOADS.contains(&object.kind());
         if let Some(meant) = state.objects.iter().find(is_meant) {
             let problem = refused(place, format!("Kustomize cannot set the replicas of {} `{name}`", meant.kind()));
@@ -414,9 +415,8 @@ pub(super) fn set_replicas<'s>(state: &mut State<'s>, item: &Node<'s>, specs: &[
     }
 }
 
-pub(super) fn set_image<'s>(state: &mut State<'s>, item: &Node<'s>) {
+pub(super) fn set_image<'s>(state: &mut State<'s>, item: &Node<'s>, specs: &[Spec<'s>]) {
     let Some(image) = Image::new(item) else { return };
-    let specs = with(IMAGES, &state.config.images);
     let specs: Vec<_> = specs.iter().collect();
     state.objects.iter_mut().for_each(|object| image.apply(object, &specs));
 }

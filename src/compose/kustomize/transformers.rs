@@ -85,7 +85,7 @@ pub(super) fn transform<'s>(
             }
             ("builtin", "ImageTagTransformer") => {
                 if let Some(image) = field(root, "imageTag") {
-                    set_image(state, image);
+                    set_image(state, image, &specs);
                 }
             }
             ("builtin", "ReplicaCountTransformer") => {
@@ -154,7 +154,7 @@ fn configurations<'s>(
             );
             continue;
         }
-        let (input, documents) = if written.contains('\n') {
+        let (input, documents) = if read::is_inline(written) {
             (own, read::inner(own, item, Rules::Resource))
         } else {
             let Some(input) = build.part(state, item, level) else { continue };

@@ -5,6 +5,7 @@
 use super::fields::{Missing, Spec, visit};
 use super::format::{entry, field, help, refused, text};
 use super::object::Object;
+use super::replacements::at_path;
 use crate::compose::value::{Node, Text, Value};
 use crate::model::Problem;
 
@@ -73,8 +74,7 @@ pub(super) fn resolve<'s>(
             continue;
         };
         let path = field(var, "fieldref").and_then(|reference| text(reference, "fieldPath")).unwrap_or("metadata.name");
-        let found = super::fields::split(path, '.').iter().try_fold(&object.root, |node, key| step(node, key));
-        if let Some(value) = found.or_else(|| super::replacements::at_path(&object.root, path)) {
+        if let Some(value) = at_path(&object.root, &with_dots(path)) {
             values.push((name, value.clone()));
         } else if !object.is_partial {
             let problem = refused(var.place, format!("{} has no field `{path}`", object.title()));
@@ -97,12 +97,13 @@ pub(super) fn resolve<'s>(
     }
 }
 
-/// `a[0]` and `a.0` both are items.
-fn step<'n, 's>(node: &'n Node<'s>, key: &str) -> Option<&'n Node<'s>> {
-    if let Some((name, index)) = key.strip_suffix(']').and_then(|key| key.split_once('[')) {
-        return node.get(name)?.items().get(index.parse::<usize>().ok()?);
-    }
-    node.get(key).or_else(|| node.items().get(key.parse::<usize>().ok()?))
+/// A path with `a.0` for `a[0]` and `a.[0]`.
+fn with_dots(path: &str) -> String {
+    let dotted = |part: &str| {
+        let (name, index) = part.strip_suffix(']')?.split_once('[')?;
+        index.parse::<usize>().ok().map(|_| format!("{name}.{index}").trim_start_matches('.').to_owned())
+    };
+    path.split('.').map(|part| dotted(part).unwrap_or_else(|| part.to_owned())).collect::<Vec<_>>().join(".")
 }
 
 fn replace_all<'s>(node: &mut Node<'s>, values: &[(&Text<'s>, Node<'s>)]) {
