@@ -46,7 +46,9 @@ pub struct Rendering {
     pub inputs: BTreeSet<SourceId>,
     /// Those of them that order it: they are judged as they are written, too.
     pub orders: BTreeSet<SourceId>,
-    /// Those of them whose text is not yet what is applied: templates, and their values. Nothing in them can be repaired as
+    /// The files that order a chart with its own values. They take no part in it.
+    pub takers: BTreeSet<SourceId>,
+    /// Those of the inputs whose text is not yet what is applied: templates, and their values. Nothing in them can be repaired as
     /// if it were.
     pub templates: BTreeSet<SourceId>,
     /// What was refused or has no effect, at places in the files.
@@ -65,6 +67,13 @@ pub struct Rendering {
     pub open: Vec<Open>,
     /// What the lines of its templates print, where somebody wants to show that.
     pub printed: Printed,
+}
+
+impl Rendering {
+    /// The files that have it applied, with values of theirs or without.
+    pub(crate) fn applied_by(&self) -> &BTreeSet<SourceId> {
+        if self.orders.is_empty() { &self.takers } else { &self.orders }
+    }
 }
 
 /// A field that a replacement reads or writes: without it the build fails, or makes it anew.

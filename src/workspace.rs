@@ -118,7 +118,7 @@ impl Workspace {
             let took_part = |rendering: &Rendering| {
                 let places = rendering.open.iter().map(|open| open.place.source);
                 rendering.inputs.contains(&id)
-                    || places.chain(rendering.orders.iter().copied()).any(|other| other == id)
+                    || places.chain(rendering.applied_by().iter().copied()).any(|other| other == id)
             };
             before.worlds.forget(took_part);
             before.renderings.retain(|rendering| !took_part(rendering));

@@ -58,7 +58,7 @@ fn help(cluster: &Cluster, workload: WorkloadRef<'_>, is_set_elsewhere: bool) ->
         None | Some(ServerSideApplier::ArgoCd { .. })
             if cluster.would_freeze_list(workload) && !cluster.is_replaced_by_syncs(workload) =>
         {
-            remove(SYNC)
+            remove(SYNC) + if cluster.ignores_in_vain(workload) { IN_VAIN } else { "" }
         }
         None if cluster.ignores_in_vain(workload) => tell_argo_cd(RESPECT),
         // Any sync would undo `edit-last-applied`.
@@ -91,6 +91,7 @@ const UPGRADE: &str =
 /// So does Argo CD.
 const SYNC: &str = "remove `replicas` at a quiet time: the sync that does so may leave 1 pod until the autoscaler adds \
                     more; `RespectIgnoreDifferences=true` would freeze each list in which the Application ignores a field";
+const IN_VAIN: &str = ", and without that its `ignoreDifferences` does not hold during a sync";
 
 /// So does a server-side apply with what nobody else owns.
 const HAND_OVER: &str = "remove `replicas`, once another field manager owns it: else Flux leaves 1 pod; see \

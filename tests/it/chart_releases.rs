@@ -587,7 +587,7 @@ fn a_patch_may_be_for_what_kustomize_alone_gets_from_a_chart() {
     write("live/kustomization.yaml", "namespace: shop\nresources: [../base]\npatches: [{path: patch.yaml}]\n");
     for (more, version, kind, name, found) in [
         ("", "apps/v1", "Deployment", "web, namespace: shop", &[][..]),
-        ("", "apps/v1", "Deployment", "till", &["error"]),
+        ("", "apps/v1", "Deployment", "till-latest", &["error"]),
         (", apiVersions: [shop.net/v1]", "apps/v1", "Deployment", "till", &[]),
         (", includeCRDs: true", "apiextensions.k8s.io/v1", "CustomResourceDefinition", "tills.shop.net", &[]),
         ("", "v1", "Pod", "web-test-connection", &[]),
@@ -615,4 +615,17 @@ fn values_may_give_the_reason_for_a_gap() {
         let found = severities(&project, "rollout-drops-all-pods");
         assert_eq!((found.len(), found == ["info"]), (1, is_meant), "{comment}");
     }
+}
+
+#[test]
+fn an_application_without_values_says_how_its_chart_is_applied() {
+    let Some((project, write)) = chart(2, false) else { return };
+    write("charts/web/templates/scale.yaml", &autoscaler(2));
+    let ignores = "  ignoreDifferences: [{group: apps, kind: Deployment, jsonPointers: [/spec/replicas]}]\n";
+    let own = application("").replace("    helm: {}\n", ignores);
+    write("apps/other.yaml", &application("").replace("charts/web", "other"));
+    write("apps/web.yaml", &own);
+    advises(&project, "replicas-fight-autoscaler", "add `RespectIgnoreDifferences=true`");
+    write("apps/web.yaml", &format!("{own}  syncPolicy: {{syncOptions: [RespectIgnoreDifferences=true]}}\n"));
+    assert_eq!(severities(&project, "replicas-fight-autoscaler"), [""; 0]);
 }

@@ -62,7 +62,8 @@ impl Run<'_> {
     /// What it comes to, as it was kept or by Helm.
     pub(super) fn render(&self) -> Option<Rendering> {
         let name_in_project = self.layout.top.as_ref().map(|top| self.given.title(self.layout, top));
-        Some(Rendering { name_in_project, ..self.render_as(self.given.title(self.layout, self.here))? })
+        let takers = self.given.twins.iter().filter(|_| self.given.order.is_none()).map(|it| it.source).collect();
+        Some(Rendering { name_in_project, takers, ..self.render_as(self.given.title(self.layout, self.here))? })
     }
 
     fn render_as(&self, name: String) -> Option<Rendering> {

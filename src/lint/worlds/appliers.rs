@@ -292,7 +292,7 @@ impl Worlds {
             |it: &&Applier| matches!(&it.target, Target::Folder(own) | Target::Deep(own) if is_below(own, around));
         let of_argo_cd = || self.appliers.iter().filter(|it| it.is_argo_cd());
         of_argo_cd().filter(is_around).nth(MANY - 1).is_some()
-            || charts.any(|chart| of_argo_cd().any(|it| chart.rendering.orders.contains(&it.place.source)))
+            || charts.any(|chart| of_argo_cd().any(|it| chart.rendering.applied_by().contains(&it.place.source)))
     }
 
     /// What orders patch in a way that is not built: a folder is built once, with its order if there is one, and only where
@@ -338,7 +338,7 @@ pub(in crate::lint) fn keep_written(appliers: &[Applier], folder: &str, object: 
 
 /// Whether an object of something built does.
 pub(in crate::lint) fn keep_built(appliers: &[Applier], world: &World, object: &Object) -> bool {
-    let orders = &world.rendering.orders;
+    let orders = world.rendering.applied_by();
     match &world.folder {
         Some(folder) => keep(appliers.iter().filter(|applier| applier.builds(folder)), object)
             .unwrap_or_else(|| may_keep(appliers, folder, object)),
@@ -358,7 +358,7 @@ pub(in crate::lint) fn syncs_written(appliers: &[Applier], folder: &str) -> Vec<
 pub(in crate::lint) fn syncs_built(appliers: &[Applier], world: &World) -> Vec<ArgoSync> {
     let applies = |applier: &&Applier| match &world.folder {
         Some(folder) => applier.builds(folder),
-        None => world.rendering.orders.contains(&applier.place.source),
+        None => world.rendering.applied_by().contains(&applier.place.source),
     };
     appliers.iter().filter(applies).filter_map(|applier| applier.sync.clone()).collect()
 }
