@@ -84,11 +84,15 @@ impl Project<'_> {
         let keeps = |world: &World| {
             !appliers.is_empty() && world.file.objects.iter().any(|object| keep_built(appliers, world, object))
         };
-        let mut by_text: BTreeMap<(u64, [bool; 3]), Vec<&World>> = BTreeMap::new();
+        let mut by_text: BTreeMap<(u64, [bool; 4]), Vec<&World>> = BTreeMap::new();
         for world in worlds.iter().filter(|world| world.file.objects.iter().any(Object::is_analysed)) {
             let is_beside_flux = self.worlds.is_some_and(|worlds| worlds.is_beside_flux(world));
             let is_left_over = self.worlds.is_some_and(|worlds| self.is_left_over(worlds, world));
-            by_text.entry((world.hash, [keeps(world), is_beside_flux, is_left_over])).or_default().push(world);
+            let is_aside = Purpose::of(&world.file.source) >= Purpose::Aside;
+            by_text
+                .entry((world.hash, [keeps(world), is_beside_flux, is_left_over, is_aside]))
+                .or_default()
+                .push(world);
         }
         (self.listener)(Step::Built(by_text.len()));
         let above = OnceLock::new();

@@ -243,3 +243,16 @@ fn no_probe_takes_over_that_can_never_succeed() {
         assert_eq!(run(&folder, &["--diff", "--unsafe-fixes"]).1.contains("tcpSocket: null"), is_fixed, "{port}");
     }
 }
+
+#[test]
+fn a_copy_for_tests_is_judged_apart_from_what_runs() {
+    let refused = TILL.replace("  selector: {matchLabels: {app: till}}\n", "");
+    let folder = project(&[
+        ("shop/kustomization.yaml", "resources: [all.yaml]\n"),
+        ("shop/all.yaml", &refused),
+        ("testdata/kustomization.yaml", "resources: [all.yaml]\n"),
+        ("testdata/all.yaml", &refused),
+    ]);
+    let said = run(&folder, &[]).1;
+    assert!(said.contains("shop/all.yaml") && !said.contains("testdata/all.yaml"), "{said}");
+}

@@ -48,8 +48,8 @@ impl Purpose {
             OF_VARIANTS.iter().any(|known| last.eq_ignore_ascii_case(known))
         };
         let mut pairs = folders.split('/').zip(folders.split('/').skip(1));
-        // As RSpec has them, and tests of policies.
-        if pairs.clone().any(|pair| matches!(pair, ("spec", "fixtures") | ("fixtures", "violations"))) {
+        // At the top of a project they may be what it is about.
+        if pairs.clone().any(|pair| matches!(pair, (_, "fixtures") | ("fixtures", "violations"))) {
             return Self::Test;
         }
         // What a new application is copied from.
@@ -344,6 +344,8 @@ mod tests {
             ("ab-testing/web.yaml", Purpose::Use),
             ("k8s-overlays/local/web.yaml", Purpose::Lesson),
             ("spec/fixtures/web.yaml", Purpose::Test),
+            ("tools/scanner/fixtures/web.yaml", Purpose::Test),
+            ("fixtures/shop/web.yaml", Purpose::Use),
             ("overlays/ci-testing/web.yaml", Purpose::Trial),
             ("overlays/testnet/web.yaml", Purpose::Trial),
             ("starter/starter-kind.yaml", Purpose::Trial),
