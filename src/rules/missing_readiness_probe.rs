@@ -13,6 +13,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
             || exposure.service.is_udp()
             || cluster.waits_for_balancer(container)
             || cluster.is_behind_sidecar(container, exposure.service)
+            || cluster.shares_missing_probe(container, exposure.service)
         {
             continue;
         }

@@ -39,6 +39,11 @@ impl Cluster<'_> {
         self.application_behind(front).filter(|it| it.readiness.is_none() && it.startup.is_none()).filter(is_slow)
     }
 
+    /// Whether a proxy only needs the probe of a container to which the same Service leads directly, too.
+    pub fn shares_missing_probe(&self, front: ContainerRef<'_>, service: Of<'_, Service>) -> bool {
+        self.unprobed_behind(front).is_some_and(|behind| self.is_target(behind, service))
+    }
+
     /// Whether a Service's port leads to a container through a native sidecar, which stays until that one has ended.
     pub(in crate::cluster) fn leads_through_sidecar(&self, port: &ServicePort, container: ContainerRef<'_>) -> bool {
         let mut sidecars = self.native_sidecars(container.workload);
