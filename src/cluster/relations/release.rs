@@ -220,10 +220,11 @@ impl Cluster<'_> {
                 written: wanted.written(),
                 place: wanted.place,
                 major: pace == Pace::Major,
-                // `1.0` is what people write who never count releases, in the tag as in the label.
+                // `1.0` is what people write who never count releases, in the tag as in the label, and `lts` stays.
                 moves: is_set_by_tool(wanted.key)
                     || holds_version(wanted.key)
                         && wanted.value.trim_start_matches('v') != "1.0"
+                        && wanted.value.contains(|it: char| it.is_ascii_digit())
                         && self.is_of_image(workload, wanted.value)
                         && !self.is_line_of_store(workload, wanted.value),
                 workload,
