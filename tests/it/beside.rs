@@ -652,7 +652,10 @@ fn beside_argo_cd_only_a_pipeline_is_known_to_build_without_the_option() {
         ];
         let finding = first_finding("kustomization-refused", &files);
         assert_eq!(finding["severity"], severity, "{file}");
-        assert_eq!(finding["help"].as_str().unwrap().contains("`ship.yml` has it built"), severity == "error");
+        assert_eq!(
+            finding["help"].as_str().unwrap().contains("`.github/workflows/ship.yml` has it built"),
+            severity == "error"
+        );
     }
 }
 

@@ -40,14 +40,16 @@ fn objects_of(command: &str) -> impl Iterator<Item = &str> {
     named.map(|(_, word)| word).chain(before.contains("xargs").then_some("xargs"))
 }
 
-/// What a script has in a variable, if it says so once and in plain words: `APP=web`, `for app in web api`.
+/// What a script has in a variable, if it says so once and in plain words: `APP=web`, `APP=${APP:-web}`,
+/// `for app in web api`.
 fn names_in<'s>(variable: &str, script: &'s str) -> Option<&'s str> {
     let value = |line: &'s str| match line.split_once("for ").and_then(|(_, rest)| rest.split_once(" in ")) {
         Some((name, list)) => list.split(';').next().filter(|_| name == variable),
         None => line.trim().trim_start_matches("export ").strip_prefix(variable)?.strip_prefix('='),
     };
     let is_plain = |names: &&str| names.chars().all(|it| it.is_ascii_alphanumeric() || " -./\"'".contains(it));
-    let mut values = script.lines().filter_map(value);
+    let default = |value: &'s str| value.split_once(&format!("${{{variable}:-"))?.1.split('}').next();
+    let mut values = script.lines().filter_map(value).map(|value| default(value).unwrap_or(value));
     values.next().filter(|it| is_plain(it) && it.contains(char::is_alphabetic) && values.next().is_none())
 }
 
@@ -71,6 +73,7 @@ mod tests {
             ("\"$KUBECTL\" scale deploy/api --replicas=$OLD\n$KUBECTL scale deploy/api --replicas=0", false),
             ("kubectl get deploy -o name | xargs kubectl scale --replicas=0", true),
             ("APP=web\nkubectl scale deploy/$APP --replicas=0", true),
+            ("APP=\"${APP:-api}\"\nkubectl scale deploy/$APP --replicas=0", false),
             ("APP=api\nAPP=$1\nkubectl scale deploy/$APP --replicas=0", true),
             ("for app in api jobs; do\n  kubectl scale deploy/$app --replicas=0\ndone", false),
             ("for app in api web jobs; do kubectl scale deploy/$app --replicas=0; done", true),

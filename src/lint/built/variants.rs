@@ -116,7 +116,7 @@ fn words(text: &str) -> Vec<Range<usize>> {
 
 /// Whether a word is the name of something: `web-2` between backticks, but neither `60%` nor `replicas: 2`.
 fn is_name(word: &str) -> bool {
-    let name = word.strip_prefix('`').and_then(|rest| rest.split('`').next());
+    let name = word.trim_start_matches('(').strip_prefix('`').and_then(|rest| rest.split('`').next());
     name.is_some_and(|name| !name.contains(' ') && !name.starts_with(|char: char| char.is_ascii_digit()))
 }
 

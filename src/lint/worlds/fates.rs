@@ -66,7 +66,7 @@ impl Worlds {
                 let plain = LazyCell::new(|| self.plain_call(world, calls));
                 let as_it_counts = |problem: &Problem| {
                     let call = (problem.message == OUTSIDE).then(|| plain.as_ref()).flatten();
-                    call.map_or_else(|| problem.clone(), |call| without_option(problem, call))
+                    call.map_or_else(|| problem.clone(), |call| without_option(problem, call, world))
                 };
                 let is_dropped = |problem: &&Problem| self.is_setting_of_flux(problem, world, kustomizations);
                 let (dropped, problems): (Vec<&Problem>, Vec<&Problem>) = problems.partition(is_dropped);
@@ -401,10 +401,11 @@ fn dropped_by_flux(problem: &Problem) -> Problem {
 }
 
 /// What is wrong with a file outside of the folder where no option lets it pass.
-fn without_option(problem: &Problem, call: &Call) -> Problem {
-    let name = call.file.rsplit('/').next().unwrap_or(&call.file);
+fn without_option(problem: &Problem, call: &Call, world: &World) -> Problem {
+    let top = world.folder.as_deref().and_then(|folder| folder.strip_suffix(world.name_in_project()));
+    let name = top.and_then(|top| call.file.strip_prefix(top)).unwrap_or(&call.file).trim_start_matches('/');
     let help = format!(
-        "move it here, or name a folder with a kustomization of its own: `{name}` has it built without `--load-restrictor`, and `kubectl apply -k` has no option for it"
+        "name a folder with a kustomization of its own, or move it here if nothing else names it: `{name}` has it built without `--load-restrictor`, and `kubectl apply -k` has no option for it"
     );
     Problem { kind: ProblemKind::Missing, help: Some(help), ..problem.clone() }
 }
