@@ -94,6 +94,19 @@ impl Scene<'_> {
         is_said.then(|| error.help("remove what a program has printed beside the manifest"))
     }
 
+    /// The rest of a value that begins with a bracket, and so ends with it: `name: { .Release.Name }-web`.
+    fn behind_bracket(self, at: usize) -> Option<SyntaxError> {
+        let before = self.text.get(self.line(at).start..at)?.trim_end();
+        let help = if ["{ include ", "{ template ", "{ .", "{."].iter().any(|start| before.contains(start)) {
+            "write `{{ … }}`, with two braces, if a template is to fill this in"
+        } else {
+            "put the whole value in quotes"
+        };
+        before
+            .ends_with(['}', ']'])
+            .then(|| SyntaxError::new(self.token(at), "text follows the closing bracket").help(help))
+    }
+
     /// A line at a fault that was to part two documents, such as `--`.
     fn bent_separator(self, at: usize) -> Option<SyntaxError> {
         let line = self.line(at);
@@ -124,7 +137,7 @@ impl Scene<'_> {
         let here = self.token(at);
         let new = |message: &str| SyntaxError::new(here, message);
         if let Some(error) = matches!(problem, Problem::Indentation)
-            .then(|| self.key_in_list(at).or_else(|| self.wide_dash(at)))
+            .then(|| self.behind_bracket(at).or_else(|| self.key_in_list(at)).or_else(|| self.wide_dash(at)))
             .flatten()
         {
             return error;
