@@ -176,7 +176,8 @@ fn is_of_dry_run(folder: &str) -> bool {
 fn is_listed_trial(above: &str, folder: &str) -> bool {
     let mut parts = folder.split(['-', '_']).map(|part| part.trim_end_matches(char::is_numeric));
     ["clusters", "environments", "envs", "overlays"].contains(&above)
-        && parts.any(|part| is_trial(part) || ["nonprod", "sit"].contains(&part))
+        && (parts.any(|part| is_trial(part) || ["nonprod", "sit"].contains(&part))
+            || above == "overlays" && folder.split('-').next() == Some("pr"))
 }
 
 /// What a folder or a namespace of a name is for, if that is not its use.
@@ -400,6 +401,7 @@ mod tests {
             ("perf/load/web.yaml", Purpose::Trial),
             ("performers/web.yaml", Purpose::Use),
             ("envs/pr-482/web.yaml", Purpose::Trial),
+            ("overlays/pr-sparse/web.yaml", Purpose::Trial),
             ("review-apps/web.yaml", Purpose::Trial),
             ("apps/review/web.yaml", Purpose::Use),
             ("clusters/pr1/web.yaml", Purpose::Use),
