@@ -80,8 +80,10 @@ pub struct PodSpec {
     pub has_volume_group: bool,
     /// `tolerations`
     pub tolerations: Vec<Toleration>,
-    /// What the pod asks for as a whole, by `resources`.
+    /// What the pod asks for as a whole, by `resources`, or the limits that may stand for that.
     pub requests: Vec<Request>,
+    /// Those of these resources that only have a limit.
+    pub only_limited: Vec<String>,
 }
 
 impl PodSpec {

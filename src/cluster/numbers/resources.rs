@@ -5,10 +5,16 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use crate::model::{Container, PodSpec, Request};
 
-/// What a pod asks for: as its containers do, unless it says so as a whole.
+/// What a pod asks for: as its containers do, unless it says so as a whole. Its limit only stands for a request
+/// where they have none. Source: kubernetes `pkg/apis/core/v1/defaults.go`, `defaultPodRequests`.
 pub(crate) fn pod_requests<'c>(spec: &'c PodSpec, defaults: &'c [Request]) -> BTreeMap<&'c str, i64> {
     let mut all = of_containers(spec, defaults, |container| &container.requests);
-    all.extend(spec.requests.iter().map(|one| (&*one.resource, one.thousandths)));
+    for one in &spec.requests {
+        let is_limit = spec.only_limited.iter().any(|name| **name == *one.resource);
+        if !(is_limit && all.contains_key(&*one.resource)) {
+            all.insert(&one.resource, one.thousandths);
+        }
+    }
     all
 }
 

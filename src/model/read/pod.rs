@@ -1,7 +1,7 @@
 //! Pod templates and containers.
 
 use super::probe::{is, lifecycle_of, probe_of};
-use super::resources::{devices, has_unknown_amount, limits, overrun, requests};
+use super::resources::{devices, has_unknown_amount, limits, only_limited, overrun, requests};
 use super::selector::{requirements, selector};
 use crate::model::decode::{At, Fields, Reader};
 use crate::model::fields::{
@@ -67,6 +67,7 @@ pub(super) fn pod_spec(reader: &Reader, at: At<'_>) -> PodSpec {
             volume.reader().quantity(At::entry(&limit));
         }
     }
+    let resources = fields.fields("resources", &RESOURCES);
     PodSpec {
         block: Some(fields.place()),
         containers: fields.each("containers", &CONTAINER).iter().map(|fields| container(fields, at.node)).collect(),
@@ -103,7 +104,8 @@ pub(super) fn pod_spec(reader: &Reader, at: At<'_>) -> PodSpec {
         has_volume_group: security(at.node, "fsGroup").is_some(),
         local_storage: volumes.iter().any(is_local),
         tolerations: tolerations.iter().map(toleration).collect(),
-        requests: fields.fields("resources", &RESOURCES).as_ref().map_or_default(requests),
+        requests: resources.as_ref().map_or_default(requests),
+        only_limited: resources.as_ref().map_or_default(only_limited),
     }
 }
 

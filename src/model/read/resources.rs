@@ -25,6 +25,12 @@ pub(super) fn limits(resources: &Fields<'_, '_>) -> Vec<Request> {
     entries.filter_map(|it| Some(Request { resource: it.key.into(), thousandths: quantity(it.value)? })).collect()
 }
 
+pub(super) fn only_limited(resources: &Fields<'_, '_>) -> Vec<String> {
+    let is_requested = |name: &str| resources.get("requests").is_some_and(|at| at.node.get(name).is_some());
+    let names = resources.get("limits").into_iter().flat_map(|at| at.node.entries()).map(|it| it.key);
+    names.filter(|name| !is_requested(name)).map(str::to_owned).collect()
+}
+
 pub(super) fn has_unknown_amount(resources: Node<'_>) -> bool {
     let is_open = |node: Node<'_>| !matches!(node.value(), Value::Mapping | Value::Null);
     is_open(resources)
