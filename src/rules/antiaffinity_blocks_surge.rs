@@ -1,6 +1,5 @@
 use crate::cluster::{Cluster, Topology, WorkloadRef};
 use crate::finding::{Finding, Severity};
-use crate::model::Selector;
 use crate::model::Term;
 use crate::words::count;
 
@@ -47,11 +46,9 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         .because(strategy, format!("{} more, 0 fewer during an update", numbers.surge))
         .help(cluster.apart_advice(workload, numbers.replicas))
         .about(workload.subject());
-        let mut keys = term.selector.iter().flat_map(Selector::keys);
-        let is_fixed = |key: &str| workload.selector.as_ref().is_some_and(|it| it.keys().any(|own| own == key));
         out.push(match topology {
             // Only an update within one version waits.
-            _ if keys.any(|key| key.ends_with("/version") && !is_fixed(key)) => finding.severity(Severity::Info),
+            _ if cluster.is_by_version(workload, term) => finding.severity(Severity::Info),
             _ if named.is_some_and(|places| places <= numbers.replicas) => finding.severity(Severity::Error),
             // Nobody says how many nodes there are.
             Topology::Node => finding.severity(Severity::Info),
@@ -86,6 +83,6 @@ fn on_each_node(cluster: &Cluster, workload: WorkloadRef<'_>, term: &Term) -> Fi
     Finding::at(term.place.place(), format!("an update of {} never ends: {why}", workload.title()))
         .label("old and new pods may not share a node")
         .help(cluster.apart_advice(workload, 1))
-        .severity(Severity::Error)
+        .severity(if cluster.is_by_version(workload, term) { Severity::Info } else { Severity::Error })
         .about(workload.subject())
 }

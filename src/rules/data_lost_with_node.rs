@@ -7,7 +7,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
     for workload in cluster.workloads().filter(WorkloadRef::is_stateful) {
         let Some(folder) = cluster.data_on_nodes(workload) else { continue };
         let Some(members) = cluster.replicas_of(workload).lowest.filter(|members| *members >= 2) else { continue };
-        if cluster.keeps_data_in_bucket(workload) {
+        if cluster.keeps_only_copies(workload) {
             continue;
         }
         // A budget holds an upgrade at the second member: it is the last guard of the data.

@@ -3,8 +3,12 @@
 use super::twice::{MOST_USERS, is_of_system};
 use crate::cluster::platform::stores::Data;
 use crate::cluster::relations::select::{Match, matches};
-use crate::cluster::{Cluster, Feature, Need, Obstacle, Of, Reach, RolloutNumbers, StrategyKind, WorkloadRef};
-use crate::model::{Amount, Claim, Field, PersistentVolumeClaim, Spanned, Storage, Term, Volume, WorkloadKind};
+use crate::cluster::{
+    Cluster, ContainerRef, Feature, Need, Obstacle, Of, Reach, RolloutNumbers, StrategyKind, WorkloadRef,
+};
+use crate::model::{
+    Amount, Claim, Field, PersistentVolumeClaim, Selector, Spanned, Storage, Term, Volume, WorkloadKind,
+};
 use crate::source::Span;
 
 pub(in crate::cluster) const HOSTNAME: &str = "kubernetes.io/hostname";
@@ -84,10 +88,15 @@ impl Cluster<'_> {
         spec.volumes.iter().find(is_of_node).map(|volume| volume.place.place())
     }
 
-    /// Whether a workload's data are in a bucket, so that its volumes only hold copies, or what is on its way there.
-    /// Source: <https://thanos.io/tip/thanos/storage.md/>
-    pub fn keeps_data_in_bucket(&self, workload: WorkloadRef<'_>) -> bool {
-        self.containers(workload).any(|it| it.words().flatten().any(|word| word.starts_with("--objstore.config")))
+    /// Whether a workload's volumes only hold what is elsewhere, too: in a bucket, or with the servers that a Sentinel watches.
+    /// Source: <https://thanos.io/tip/thanos/storage.md/>, <https://grafana.com/docs/loki/latest/get-started/deployment-modes/>
+    pub fn keeps_only_copies(&self, workload: WorkloadRef<'_>) -> bool {
+        const OF_LOKI: &[&str] = &["-target=backend", "-target=index-gateway", "-target=read"];
+        let has_bucket = |word: &str| word.starts_with("--objstore.config") || OF_LOKI.contains(&word);
+        let watches = |word: &str| matches!(word, "--sentinel" | "redis-sentinel" | "valkey-sentinel");
+        let says = |it: ContainerRef<'_>, so: &dyn Fn(&str) -> bool| it.words().flatten().any(so);
+        self.containers(workload).any(|it| says(it, &has_bucket))
+            || self.containers(workload).next().is_some() && self.containers(workload).all(|it| says(it, &watches))
     }
 
     /// Whether a rolling update of a DaemonSet runs a second pod on a node.
@@ -202,10 +211,18 @@ impl Cluster<'_> {
                 .filter(|it| self.fixed_replicas(*it) == Some(1))
                 .filter_map(|it| self.template_of(it))
         };
+        // Any node of such a workload would do.
+        let scattered = || {
+            let others = self.neighbours_of(workload.object).filter(|it| it.id != workload.id);
+            let is_apart = |it: &WorkloadRef<'_>| self.runs_several(*it) && self.keeps_apart(*it).is_some();
+            others.filter(move |it| it.is_per_node() || is_apart(it)).filter_map(|it| self.template_of(it))
+        };
         let together = |term: &Term| {
             term.topology_key.known().is_some_and(|key| key == HOSTNAME)
+                && !self.is_by_revision(workload, term)
                 && term.selector.as_ref().is_some_and(|selector| {
                     hosts().chain([template]).any(|pod| matches(selector, &pod.labels) == Match::Yes)
+                        && !scattered().any(|pod| matches(selector, &pod.labels) == Match::Yes)
                 })
         };
         self.pin_of(workload).is_some() || template.spec.affinity.with_required.iter().any(together)
@@ -225,7 +242,7 @@ impl Cluster<'_> {
     pub fn revision_key(&self, workload: WorkloadRef<'_>) -> Option<&'static str> {
         self.has(Feature::AffinityMatchLabelKeys).then_some(match workload.kind {
             WorkloadKind::Rollout => "rollouts-pod-template-hash",
-            WorkloadKind::CloneSet => "controller-revision-hash",
+            WorkloadKind::CloneSet | WorkloadKind::DaemonSet => "controller-revision-hash",
             WorkloadKind::DeploymentConfig => "deployment",
             _ => "pod-template-hash",
         })
@@ -265,14 +282,30 @@ impl Cluster<'_> {
             .max_by_key(|(topology, _)| *topology)
     }
 
+    /// Whether a term only counts the pods of a pod's own revision.
+    fn is_by_revision(&self, workload: WorkloadRef<'_>, term: &Term) -> bool {
+        let Some(revision) = self.revision_key(workload) else { return false };
+        let tells = |key: &String| key == revision || workload.is_per_node() && key == "pod-template-generation";
+        term.match_label_keys.iter().any(tells)
+    }
+
+    /// Whether a term only counts the pods of one version of a workload, by a label that a release changes.
+    pub fn is_by_version(&self, workload: WorkloadRef<'_>, term: &Term) -> bool {
+        let has = |key: &&str| self.template_of(workload).is_some_and(|it| it.labels.get(key).is_some());
+        let own = term.match_label_keys.iter().map(String::as_str).filter(has);
+        // A plain `version` in a selector is mostly `v1` for good.
+        let asked = term.selector.iter().flat_map(Selector::keys).filter(|key| key.contains('/'));
+        let is_fixed = |key: &str| workload.selector.as_ref().is_some_and(|it| it.keys().any(|own| own == key));
+        own.chain(asked).any(|key| key.rsplit('/').next() == Some("version") && !is_fixed(key))
+    }
+
     fn is_against_itself(&self, workload: WorkloadRef<'_>, term: &Term) -> bool {
         let Some(template) = self.template_of(workload) else { return false };
         let revision = self.revision_key(workload);
-        let by_revision = term.match_label_keys.iter().any(|key| Some(key.as_str()) == revision);
         // Keys that the pods do not have are ignored.
         let others_only =
             revision.is_some() && term.mismatch_label_keys.iter().any(|key| template.labels.get(key).is_some());
-        !by_revision
+        !self.is_by_revision(workload, term)
             && !others_only
             && self.looks_at_own_namespace(term, workload) == Match::Yes
             && term.selector.as_ref().is_some_and(|selector| matches(selector, &template.labels) == Match::Yes)

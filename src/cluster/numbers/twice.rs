@@ -268,7 +268,7 @@ impl Cluster<'_> {
     }
 
     /// Whether the manifests allow several pods of a workload at once.
-    fn runs_several(&self, workload: WorkloadRef<'_>) -> bool {
+    pub(super) fn runs_several(&self, workload: WorkloadRef<'_>) -> bool {
         self.most_replicas(workload).is_some_and(|(most, _)| most > 1) || self.asks_for_several(workload)
     }
 
