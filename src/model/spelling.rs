@@ -35,7 +35,8 @@ impl Advice {
             Self::Write(name) => is_default(mapping, name, value),
             Self::Move(_, (home, name)) => is_default(home, name, value),
             Self::Drop(_) => true,
-            Self::Part | Self::Remove(_) | Self::Replace(_) | Self::Invert(_) => false,
+            Self::Remove(_) | Self::Replace(_) => value.value() == Value::Null,
+            Self::Part | Self::Invert(_) => false,
         }
     }
 }
