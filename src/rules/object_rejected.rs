@@ -23,22 +23,15 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
     out.extend(cluster.services().filter_map(|service| of_service(cluster, service)));
     out.extend(cluster.half_moved_ingresses().map(|(ingress, path)| of_ingress(ingress, path)));
     for autoscaler in cluster.autoscalers() {
-        let Some((field, due)) = autoscaler.rejection() else {
+        let Some((field, why, help)) = autoscaler.rejection() else {
             out.extend(without_target(cluster, autoscaler).or_else(|| to_zero(cluster, autoscaler)));
             continue;
         };
         out.push(
-            Finding::at(
-                field.place(),
-                format!(
-                    "the API server refuses {}: {} is too few, it has to be {due}",
-                    autoscaler.title(),
-                    field.value
-                ),
-            )
-            .label("not valid")
-            .help(format!("write {due}"))
-            .about(autoscaler.subject()),
+            Finding::at(field.place(), format!("the API server refuses {}: {why}", autoscaler.title()))
+                .label("not valid")
+                .help(help)
+                .about(autoscaler.subject()),
         );
     }
 }
@@ -70,13 +63,19 @@ fn of_service(cluster: &Cluster, service: Of<'_, Service>) -> Option<Finding> {
             .help("remove one of the two, or give it another `port` or `protocol`"),
         ServiceRejection::OnlyInside(field, place) => {
             let each = if field == "nodePort" { " from each port" } else { "" };
+            let way = if service.is_headless() { "and add a second Service" } else { "or write `type: NodePort`" };
             refused(place, &format!("its type `ClusterIP` allows no `{field}`"))
                 .label("for traffic from outside")
-                .help(format!("remove `{field}`{each}, or write `type: NodePort` if it is to be reached from outside"))
+                .help(format!("remove `{field}`{each}, {way} if it is to be reached from outside"))
         }
-        ServiceRejection::Headless(kind, place) => refused(place, &format!("its type `{kind}` needs an address"))
-            .label("no address")
-            .help("write `type: ClusterIP`, and add a second Service for clients from outside"),
+        ServiceRejection::Headless(kind, place) => {
+            let is_for_outside = !service.external_traffic_policy.is_absent()
+                || service.ports.iter().any(|it| !it.node_port.is_absent());
+            let without = if is_for_outside { " without `nodePort` and `externalTrafficPolicy`" } else { "" };
+            refused(place, &format!("its type `{kind}` needs an address"))
+                .label("no address")
+                .help(format!("write `type: ClusterIP`{without}, and add a second Service for clients from outside"))
+        }
         ServiceRejection::Letters(written, due) => refused(written.span, &format!("it knows no `{}`", written.value))
             .label("not as the API spells it")
             .help(format!("write `{due}`")),

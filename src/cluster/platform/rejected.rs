@@ -276,15 +276,21 @@ impl Cluster<'_> {
 }
 
 impl<'c> Of<'c, Autoscaler> {
-    /// Why the API server refuses a HorizontalPodAutoscaler: the field, and what it has to be.
+    /// Why the API server refuses a HorizontalPodAutoscaler: the number, why, and what to write.
     /// Source: kubernetes `pkg/apis/autoscaling/validation/validation.go`.
-    pub fn rejection(&self) -> Option<(&'c Spanned<i64>, String)> {
+    pub fn rejection(&self) -> Option<(&'c Spanned<i64>, String, String)> {
         let (min, max) = (self.body.min.set(), self.body.max.set());
         let horizontal = self.body.kind == AutoscalerKind::Horizontal;
-        let too_few = min.filter(|min| min.value < 0).map(|min| (min, "at least 0".to_owned()));
-        let crossed = max.zip(min).filter(|(max, min)| max.value < min.value);
-        let crossed = crossed.map(|(max, min)| (max, format!("at least `minReplicas`, {}", min.value)));
-        let none = max.filter(|max| max.value < 1).map(|max| (max, "at least 1".to_owned()));
+        let below = |number: Option<&'c Spanned<i64>>, field: &str, least: i64| {
+            let number = number.filter(|it| it.value < least)?;
+            Some((number, format!("`{field}: {}` is below {least}", number.value), format!("write {least} or more")))
+        };
+        let (too_few, none) = (below(min, "minReplicas", 0), below(max, "maxReplicas", 1));
+        let crossed = max.zip(min).filter(|(max, min)| max.value < min.value).map(|(max, min)| {
+            let (most, least) = (max.value, min.value);
+            let why = format!("`maxReplicas: {most}` is below `minReplicas: {least}`");
+            (max, why, format!("write {least} or more, or lower `minReplicas` if {most} is to be the most"))
+        });
         too_few.or(none).or(crossed).filter(|_| horizontal)
     }
 }

@@ -1,4 +1,4 @@
-//! What the API server requires of probes, and of what keeps pods apart.
+//! What the API server requires of probes and hooks, and of what keeps pods apart.
 //! Source: kubernetes `pkg/apis/core/validation/validation.go`.
 
 use crate::model::{Action, Container, PodSpec, Selector, Spanned};
@@ -17,6 +17,7 @@ pub struct Required {
 }
 
 const KEY: &str = "add `topologyKey`, such as `kubernetes.io/hostname`, if there are enough nodes for that";
+const WHEN_AT_LEAST: &str = "add `whenUnsatisfiable: DoNotSchedule`, which `minDomains` needs";
 const WHEN: &str = "add `whenUnsatisfiable: ScheduleAnyway`, or `DoNotSchedule` if pods are to wait for a place";
 
 pub(super) fn missing(spec: &PodSpec) -> impl Iterator<Item = Required> {
@@ -24,7 +25,11 @@ pub(super) fn missing(spec: &PodSpec) -> impl Iterator<Item = Required> {
         let fields = [
             (it.topology_key.is_absent(), "topologyKey", KEY),
             (it.max_skew.is_absent(), "maxSkew", "add `maxSkew: 1`"),
-            (it.when_unsatisfiable.is_absent(), "whenUnsatisfiable", WHEN),
+            (
+                it.when_unsatisfiable.is_absent(),
+                "whenUnsatisfiable",
+                if it.min_domains.is_absent() { WHEN } else { WHEN_AT_LEAST },
+            ),
         ];
         let (owner, place) = ("a spread constraint", it.place.place());
         fields
@@ -41,28 +46,31 @@ pub(super) fn missing(spec: &PodSpec) -> impl Iterator<Item = Required> {
         field: "topologyKey",
         help: KEY,
     });
-    let probes = spec.containers.iter().flat_map(actions).filter(|action| match &action.value {
+    let actions = spec.containers.iter().flat_map(actions).filter(|(_, action)| match &action.value {
         Action::HttpGet { port, .. } | Action::TcpSocket { port } => port.is_absent(),
         Action::Grpc { port, .. } => port.is_absent(),
         _ => false,
     });
     let help = "add the `port` on which the container answers it";
-    constraints.chain(terms).chain(probes.map(move |it| Required {
-        owner: "a probe",
+    constraints.chain(terms).chain(actions.map(move |(owner, it)| Required {
+        owner,
         place: it.place(),
         field: "port",
         help,
     }))
 }
 
-/// The `scheme`s of a container's probes that are not in capitals.
+/// The `scheme`s of a container's probes and hooks that are not in capitals.
 pub(super) fn small_schemes(container: &Container) -> impl Iterator<Item = &Spanned<String>> {
-    actions(container).filter_map(|action| {
+    actions(container).filter_map(|(_, action)| {
         let Action::HttpGet { scheme, .. } = &action.value else { return None };
         scheme.set().filter(|it| ["HTTP", "HTTPS"].iter().any(|due| it.value != *due && it.eq_ignore_ascii_case(due)))
     })
 }
 
-fn actions(container: &Container) -> impl Iterator<Item = &Spanned<Action>> {
-    container.probes().filter_map(|probe| probe.action.as_ref())
+/// What its probes and hooks do, each with what it belongs to.
+fn actions(container: &Container) -> impl Iterator<Item = (&'static str, &Spanned<Action>)> {
+    let hooks = container.lifecycle.iter().flat_map(|it| it.pre_stop.iter().chain(&it.post_start));
+    let probes = container.probes().filter_map(|probe| Some(("a probe", probe.action.as_ref()?)));
+    probes.chain(hooks.filter_map(|hook| Some(("a hook", hook.action.as_ref()?))))
 }

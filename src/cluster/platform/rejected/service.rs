@@ -23,7 +23,7 @@ pub enum ServiceRejection<'c> {
     OnlyInside(&'static str, Span),
     /// It is of this type, which needs an address, and headless at this place.
     Headless(&'c str, Span),
-    /// Its type or a protocol is not in the letters that are due.
+    /// A word, such as its type or a protocol, is not in the letters that are due.
     Letters(&'c Spanned<String>, &'static str),
 }
 
@@ -87,10 +87,18 @@ fn same_port(ports: &[ServicePort]) -> Option<ServiceRejection<'_>> {
 }
 
 fn letters(service: &Service) -> Option<ServiceRejection<'_>> {
-    const WORDS: &[&str] = &["ClusterIP", "ExternalName", "LoadBalancer", "NodePort", "SCTP", "TCP", "UDP"];
-    let protocols = service.ports.iter().filter_map(|port| port.protocol.set());
-    service.kind.set().into_iter().chain(protocols).find_map(|written| {
-        let due = WORDS.iter().find(|due| written.value != **due && written.eq_ignore_ascii_case(due))?;
+    const TYPES: &[&str] = &["ClusterIP", "ExternalName", "LoadBalancer", "NodePort"];
+    const POLICIES: &[&str] = &["Cluster", "Local"];
+    let own = [
+        (&service.kind, TYPES),
+        (&service.cluster_ip, &["None"]),
+        (&service.external_traffic_policy, POLICIES),
+        (&service.internal_traffic_policy, POLICIES),
+    ];
+    let protocols = service.ports.iter().map(|port| (&port.protocol, &["SCTP", "TCP", "UDP"][..]));
+    own.into_iter().chain(protocols).find_map(|(field, words)| {
+        let written = field.set()?;
+        let due = words.iter().find(|due| written.value != **due && written.eq_ignore_ascii_case(due))?;
         Some(ServiceRejection::Letters(written, due))
     })
 }
