@@ -71,7 +71,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
                 InvalidSpec::TwoActions(first, second) => {
                     at(second.key, format!("one step has both `{}` and `{}`", first.name, second.name))
                         .label("a second action")
-                        .help(format!("make it a step of its own: `- {}:`", second.name))
+                        .help(format!("make it a step of its own, by a dash in front of `{}`", second.name))
                 }
                 InvalidSpec::Weight(weight) => {
                     at(weight.place(), format!("`setWeight: {}` is no percentage", weight.value))

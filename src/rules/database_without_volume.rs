@@ -144,7 +144,9 @@ fn alone(cluster: &Cluster, store: Store<'_>, step: &str) -> String {
         (false, true) => "remove its autoscaler, and ",
         (false, false) => "",
     };
-    format!("{first}{step}")
+    let is_held = !first.is_empty() && cluster.budgets_of(workload).any(|it| !it.min_available.is_absent());
+    let budget = if is_held { "give its budget `maxUnavailable: 1` in place of `minAvailable`, " } else { "" };
+    format!("{budget}{first}{step}")
 }
 
 /// A step after which two servers would share a folder during an update, with what prevents that.

@@ -18,7 +18,9 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         } else {
             (
                 "Kubernetes does not expand variables in lifecycle hooks, and there is no shell".to_owned(),
-                "write the number itself, or let a shell read the command: `[\"sh\", \"-c\", \"...\"]`".to_owned(),
+                format!(
+                    "write the number itself, or let a shell read the command: `[\"sh\", \"-c\", \"... {written}\"]`"
+                ),
             )
         };
         let repair =

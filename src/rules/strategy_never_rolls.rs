@@ -28,7 +28,8 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
             (false, true) => format!("then scale {old} down one by one{unless}: the new ones wait for their places"),
             (false, false) => format!("once the new pods are Ready, delete {old}{unless}"),
         };
-        let step = format!("write `kind: Deployment` with `apiVersion: apps/v1`{strategy}{selector}; {then}");
+        let scaled = cluster.autoscalers_of(workload).next().map_or("", |_| ", and both in its autoscaler's target");
+        let step = format!("write `kind: Deployment` with `apiVersion: apps/v1`{scaled}{strategy}{selector}; {then}");
         out.push(
             Finding::at(
                 workload.object.kind.place(),

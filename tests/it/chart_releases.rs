@@ -629,3 +629,29 @@ fn an_application_without_values_says_how_its_chart_is_applied() {
     write("apps/web.yaml", &format!("{own}  syncPolicy: {{syncOptions: [RespectIgnoreDifferences=true]}}\n"));
     assert_eq!(severities(&project, "replicas-fight-autoscaler"), [""; 0]);
 }
+
+#[test]
+fn help_with_a_null_minds_the_values_of_applications() {
+    let Some((project, write)) = chart(2, false) else { return };
+    let amounts = "{{- with .Values.minAvailable }}\n  minAvailable: {{ . }}\n{{- end }}\n\
+                   {{- with .Values.maxUnavailable }}\n  maxUnavailable: {{ . }}\n{{- end }}\n";
+    write("charts/web/templates/budget.yaml", &format!("{BUDGET_OF_WEB}{amounts}"));
+    write("charts/web/values.yaml", "image: example/web:1\nreplicas: 2\nminAvailable: 1\n");
+    write("apps/eu.yaml", &application("valuesObject: {minAvailable: 2}"));
+    advises(&project, "pdb-blocks-eviction", "a `null` in `valuesObject` may get lost");
+    write("charts/web/values.yaml", "image: example/web:1\nreplicas: 2\nminAvailable: 2\n");
+    write(
+        "apps/eu.yaml",
+        &application("").replace("{}", "\n      values: |\n        replicas: 5\n        minAvailable: 3"),
+    );
+    advises(&project, "pdb-blocks-eviction", "as in `apps/eu.yaml`, then need `maxUnavailable: null`");
+}
+
+#[test]
+fn help_names_the_label_that_an_include_overrides() {
+    let Some((project, write)) = chart(2, false) else { return };
+    write("charts/web/templates/_labels.tpl", "{{- define \"labels\" }}app: shop{{ end }}\n");
+    let web = web_with("").replace("labels: {app: web}", "labels: {app: web, {{ include \"labels\" . }} }");
+    write("charts/web/templates/web.yaml", &web);
+    advises(&project, "object-rejected", "let the template print `app` once");
+}

@@ -187,7 +187,8 @@ impl Project<'_> {
                     }
                     _ => note.extend(nulls.map(|nulls| format!(", with {nulls}"))),
                 }
-                diagnostic.finding.help = Some(if help.is_empty() { note } else { noted(help, &note) });
+                let help = help.replacen(" and remove `rollingUpdate`", " and `rollingUpdate: null`", 1);
+                diagnostic.finding.help = Some(if help.is_empty() { note } else { noted(&help, &note) });
             }
             let changed = diagnostic.finding.repair.iter().flat_map(|repair| &repair.changes);
             let mut others = changed.map(|change| change.base().source).filter(|changed| *changed != id);

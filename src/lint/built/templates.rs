@@ -5,11 +5,12 @@ use super::help::only_one_below;
 use super::keys;
 use super::offers::{is_for_data, is_for_probe};
 use crate::cluster::{BY_SLEEP, FOR_MINIMUM, GRACE, NO_MINIMUM, values_of};
-use crate::compose::Remark;
 use crate::compose::helm::is_for_environment;
 use crate::compose::helm::{self, values_in};
 use crate::compose::places::Piece;
+use crate::compose::{Remark, Rendering};
 use crate::finding::{Finding, Label};
+use crate::lint::worlds::is_written_twice;
 use crate::lint::{Fields, File, locate};
 use crate::source::Span;
 use crate::words::{BY_PATCH, ONE_ACTION, noted};
@@ -60,6 +61,11 @@ impl Carrier<'_> {
         let help = match rule {
             "kind-not-served" | "object-rejected" if help.contains("add `selector: {") && template.contains("{{") => {
                 noted(&help, "with the expressions that print these labels")
+            }
+            "object-rejected" if let Some(key) = self.label_printed_twice(&help, place) => {
+                format!(
+                    "let the template print `{key}` once: it has that key twice here, as by an `include`, and the last counts"
+                )
             }
             "wrong-type" if is_of_values && is_block() => noted(&help, "in the values"),
             "duplicate-key" if help.starts_with("remove the first") && related.iter().any(is_defined) => {
@@ -160,7 +166,12 @@ impl Carrier<'_> {
             None => help,
         };
         let help = match help.contains(" in `strategy`").then(|| keys::of_strategy(template, origin)).flatten() {
-            Some(key) => help.replacen(" in `strategy`", &format!(" in `{key}` of the chart's values"), 1),
+            // Files of values are merged.
+            Some(key) => help.replacen(" and remove `rollingUpdate`", " and `rollingUpdate: null`", 1).replacen(
+                " in `strategy`",
+                &format!(" in `{key}` of the chart's values"),
+                1,
+            ),
             None => help,
         };
         // The grace period of a probe is not that of its pod.
@@ -180,6 +191,27 @@ impl Carrier<'_> {
                 format!("{help}; in the values that is `\"0%\"`: the template's `default` for `{key}` replaces 0")
             }
             None => help,
+        }
+    }
+
+    /// The key that some help wants alike in a selector and its pods, if their object has it twice in one mapping.
+    fn label_printed_twice<'h>(&self, help: &'h str, place: Span) -> Option<&'h str> {
+        let (key, _) = help.strip_prefix("write `").filter(|_| help.contains("` in both: "))?.split_once(": ")?;
+        let object = locate::object_at(&self.world.file, place)?.span;
+        let mut twice = self.world.file.problems.iter().filter(|it| is_written_twice(it) && object.contains(it.span));
+        twice.any(|it| self.text().get(it.span.start as usize..it.span.end as usize) == Some(key)).then_some(key)
+    }
+
+    /// Help with a `null` for values that Argo CD may lose. Source: argoproj/argo-cd#16312.
+    pub(super) fn with_lost_null(&self, help: String) -> String {
+        let mut orders = self.world.rendering.orders.iter().filter_map(|id| self.project.file(*id)?.whole_text());
+        if help.contains("null`") && orders.any(|text| text.contains("valuesObject:")) {
+            noted(
+                &help,
+                "a `null` in `valuesObject` may get lost: take the key out there, and write it in one of `valueFiles`",
+            )
+        } else {
+            help
         }
     }
 
@@ -259,7 +291,7 @@ impl Carrier<'_> {
         }
     }
 
-    /// A file of values in a chart that has a certain text, where the chart's own values have set a place.
+    /// A file of values in a chart, or one that orders it, that has a certain text, where the chart's own values have set a place.
     fn heir(&self, place: Span, has_it: impl Fn(&str) -> bool) -> Option<&str> {
         let own = self.project.file(self.remarks(place).find(|it| it.is_key())?.place.source)?;
         let (chart, (repositories, _)) =
@@ -270,7 +302,11 @@ impl Carrier<'_> {
                 && location.strip_prefix(chart).is_some_and(is_for_environment)
                 && repositories.text_of(location).is_some_and(|text| has_it(&text))
         };
-        Some(&self.project.files().find(is_heir)?.source.path)
+        let of_chart = |it: &&Rendering| it.is_chart && it.templates.contains(&own.id);
+        let releases = self.project.worlds.into_iter().flat_map(|worlds| worlds.renderings()).filter(of_chart);
+        let mut orders = releases.flat_map(|it| &it.orders).filter_map(|id| self.project.file(*id));
+        let order = || orders.find(|it| repositories.text_of(it.source.location()).is_some_and(|text| has_it(&text)));
+        Some(&self.project.files().find(is_heir).or_else(order)?.source.path)
     }
 
     /// Whether a rule wants a selector changed that is printed by the same line as a part of a workload.

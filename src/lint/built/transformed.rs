@@ -41,6 +41,9 @@ impl Carrier<'_> {
             "pdb-overlap" => {
                 self.selectors_made_one([object, other()?]).or_else(|| self.budget_of_base([object, other()?], help))
             }
+            "sibling-stops-before-drain" if help.starts_with("move ") => {
+                self.patched_container(object, container?, help)
+            }
             "misspelled-field" => self.selector_added(object, finding.span),
             "autoscaler-target-missing" => self.target_renamed(object, other()?, help),
             "object-rejected" => self
@@ -149,6 +152,16 @@ impl Carrier<'_> {
         Some(format!(
             "take `{old}` away in `{patch}`, which adds the other one: by `{old}: null`, or `op: remove` in a JSON patch"
         ))
+    }
+
+    /// A container is to move to another list, and a patch looks for it where it is.
+    fn patched_container(&self, object: &Object, container: &str, help: &str) -> Option<String> {
+        let (base, item) = (self.world.origin(object.span).source, format!("name: {container}"));
+        let names_it =
+            |text: &str| text.contains("/containers/") || text.contains("containers:") && text.contains(&item);
+        let mut patches = self.files(object.span).filter(|id| *id != base).filter_map(|id| self.project.file(id));
+        let patch = &patches.find(|file| file.whole_text().is_some_and(names_it))?.source.path;
+        Some(noted(help, &format!("and in patches that go by its name or by places in `containers`, as `{patch}` may")))
     }
 
     /// Labels for all give a selector to each `Service`, also to that of Knative.

@@ -5,12 +5,14 @@ use std::cell::LazyCell;
 use std::collections::BTreeMap;
 
 use crate::cluster::{GRACE, is_patch, woken_field};
+use crate::finding::Severity;
 use crate::lint::File;
 use crate::lint::worlds::Worlds;
 use crate::lint::worlds::world::World;
 use crate::model::{Body, Object};
 use crate::report::Diagnostic;
 use crate::rule::Group;
+use crate::words::noted;
 
 /// Rules whose fixes are right for the numbers of pods and the ports that are written.
 const BY_NUMBERS: &[&str] = &[
@@ -24,7 +26,9 @@ const BY_NUMBERS: &[&str] = &[
 /// Fields that a patch may not go with once they count.
 const OF_STOPS: &[&str] = &["lifecycle", "preStop", GRACE];
 
-/// Takes these fixes away. To spell another field or a value as it was meant is right with any patch.
+const UNSEEN: &str = "a patch that is not built here may change the same";
+
+/// Takes these fixes away, and says so in the help. To spell another field or a value as it was meant is right with any patch.
 pub(super) fn settle(diagnostics: &mut [Diagnostic], worlds: &Worlds, files: &[Option<&File>]) {
     let by_orders = LazyCell::new(|| worlds.patched_unseen());
     let by_files = LazyCell::new(|| named_by_strays(worlds, files));
@@ -34,7 +38,7 @@ pub(super) fn settle(diagnostics: &mut [Diagnostic], worlds: &Worlds, files: &[O
         !it.is_live
             && it.finding.repair.as_ref().is_some_and(|repair| it.rule.group != Group::Input || wakes_a_stop(repair))
     };
-    for Diagnostic { rule, finding, object, .. } in diagnostics.iter_mut().filter(counts) {
+    for Diagnostic { rule, finding, object, severity, .. } in diagnostics.iter_mut().filter(counts) {
         let Some(file) = files.get(finding.span.source.0 as usize).copied().flatten() else { continue };
         let is_named = || {
             object.as_ref().is_some_and(|it| {
@@ -48,7 +52,10 @@ pub(super) fn settle(diagnostics: &mut [Diagnostic], worlds: &Worlds, files: &[O
         let location = file.source.location();
         if by_orders.has(location) || BY_NUMBERS.contains(&rule.id) && renumbered.has(location) || is_named() {
             finding.repair = None;
-            finding.by_hand = Some("a patch that is not built here may change the same");
+            finding.by_hand = Some(UNSEEN);
+            if let Some(help) = finding.help.as_mut().filter(|_| *severity > Severity::Info) {
+                *help = noted(help, &format!("{UNSEEN}: look at it first"));
+            }
         }
     }
 }
