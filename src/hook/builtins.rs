@@ -2,7 +2,7 @@
 
 use super::Bounds;
 use super::effect::{Destination, Effect, Status};
-use super::machine::{Machine, Value};
+use super::machine::{Machine, Value, Variables};
 
 impl Machine<'_, '_> {
     /// `None`: not a builtin that matters here.
@@ -11,8 +11,16 @@ impl Machine<'_, '_> {
         Some(match name.get()? {
             ":" | "true" | "disown" | "trap" if !traps_exit(name, arguments) => Effect::quick(Status::Success),
             "false" => Effect::quick(Status::Failure),
-            "exit" => Effect::leaving(Destination::ScriptEnd),
-            "return" => Effect::leaving(Destination::FunctionEnd),
+            "exit" => Effect::leaving(Destination::ScriptEnd, status(arguments)),
+            "return" => Effect::leaving(Destination::FunctionEnd, status(arguments)),
+            "let" => {
+                let all = arguments.iter().map(|word| self.truth(&super::shell::arithmetic(&word.text)));
+                Effect::quick(all.fold(Status::Unknown, |_, last| last))
+            }
+            "kill" if !arguments.iter().any(|word| word.text == "-0") => {
+                self.signal_jobs(arguments);
+                return None;
+            }
             "break" => jump(Destination::LoopEnd, arguments),
             "continue" => jump(Destination::NextRound, arguments),
             "set" => {
@@ -20,7 +28,12 @@ impl Machine<'_, '_> {
                 Effect::quick(Status::Success)
             }
             "export" | "local" | "readonly" | "declare" | "typeset" => {
+                let is_local = !matches!(name.text.as_str(), "export" | "readonly");
                 for word in arguments {
+                    if let Some(hidden) = self.hidden.last_mut().filter(|_| is_local) {
+                        let name = word.text.split('=').next().unwrap_or_default();
+                        hidden.entry(name.to_owned()).or_insert_with(|| self.variables.get(name).cloned());
+                    }
                     if let Some((name, text)) = word.text.split_once('=') {
                         self.assign(name, Value { text: text.to_owned(), known: word.known });
                     }
@@ -34,14 +47,16 @@ impl Machine<'_, '_> {
                 Effect::quick(Status::Success)
             }
             "shift" => {
-                if self.positional.len() > 1 {
-                    self.positional.remove(1);
+                let count = arguments.first().and_then(|word| word.text.parse::<usize>().ok()).unwrap_or(1);
+                if self.positional.len() > count {
+                    self.positional.drain(1..=count);
                 }
                 Effect::quick(Status::Success)
             }
             "read" => self.read(arguments),
             "eval" => self.eval(arguments),
             "." | "source" => {
+                self.merge(&Variables::default());
                 self.sourced = true;
                 self.told = true;
                 Effect::ordinary()
@@ -50,7 +65,11 @@ impl Machine<'_, '_> {
             // It runs at the end, whatever it does.
             "trap" => Effect::opaque().with_status(Status::Success),
             "exec" if arguments.is_empty() => Effect::quick(Status::Success),
-            "exec" => self.program(arguments).then(Effect::leaving(Destination::ScriptEnd)),
+            "exec" => {
+                let effect = self.program(arguments);
+                let end = Effect::leaving(Destination::ScriptEnd, effect.status);
+                effect.then(end)
+            }
             "[" | "test" if self.finds_server(arguments) => Effect::quick(Status::Success),
             "[" | "test" => Effect::quick(test(arguments)),
             _ => return None,
@@ -60,7 +79,9 @@ impl Machine<'_, '_> {
     /// Whether a loop looks for the pid file or the folder of a server that nobody has told to stop.
     fn finds_server(&self, arguments: &[Value]) -> bool {
         let file = match arguments {
-            [option, file, ..] if matches!(option.text.as_str(), "-e" | "-f" | "-d" | "-s") => file.get(),
+            [option, file] | [option, file, _] if matches!(option.text.as_str(), "-e" | "-f" | "-d" | "-s") => {
+                file.get()
+            }
             _ => None,
         };
         let is_about_process = |file: &str| file.contains(".pid") || file.starts_with("/proc/");
@@ -80,8 +101,10 @@ impl Machine<'_, '_> {
             if letters.contains('e') {
                 self.exits_on_error = on;
             }
-            if letters.ends_with('o') && words.next().is_some_and(|name| name.text == "errexit") {
-                self.exits_on_error = on;
+            match letters.ends_with('o').then(|| words.next()).flatten().map(|name| name.text.as_str()) {
+                Some("errexit") => self.exits_on_error = on,
+                Some("pipefail") => self.pipes_fail = on,
+                _ => {}
             }
         }
     }
@@ -115,6 +138,13 @@ impl Machine<'_, '_> {
         }
     }
 
+    fn signal_jobs(&mut self, targets: &[Value]) {
+        for (index, job) in self.jobs.iter_mut().enumerate() {
+            let names = [format!("%job{index}"), format!("%{}", index + 1)];
+            job.signalled |= targets.iter().any(|it| names.contains(&it.text) || it.text.starts_with("$(jobs"));
+        }
+    }
+
     fn wait(&mut self, arguments: &[Value]) -> Effect {
         let depth = self.depth;
         let any_of_them = arguments.iter().any(|word| word.text == "-n");
@@ -128,7 +158,7 @@ impl Machine<'_, '_> {
                 continue;
             }
             job.waited = true;
-            let exact = job.depth == depth && !any_of_them && !unnamed;
+            let exact = job.depth == depth && !any_of_them && !unnamed && !job.signalled;
             let shorten = |time: Bounds| Bounds {
                 lower: match job.elapsed.upper {
                     Some(elapsed) if exact => time.lower.saturating_sub(elapsed),
@@ -155,13 +185,19 @@ fn traps_exit(name: &Value, arguments: &[Value]) -> bool {
     name.text == "trap" && arguments.iter().any(|word| matches!(word.text.as_str(), "EXIT" | "0" | "SIGEXIT"))
 }
 
+/// What `exit` or `return` ends with. Without a number, that is the status of the command before it.
+fn status(arguments: &[Value]) -> Status {
+    let Some(word) = arguments.first() else { return Status::Expected };
+    word.get().and_then(|it| it.parse::<u8>().ok()).map_or(Status::Unknown, |code| Status::of(code == 0))
+}
+
 fn jump(to: Destination, arguments: &[Value]) -> Effect {
     let levels = arguments.first().and_then(|word| word.get()?.parse::<u32>().ok()).unwrap_or(1);
     if arguments.is_empty() || levels == 1 {
-        return Effect::leaving(to);
+        return Effect::leaving(to, Status::Success);
     }
     // Leaving several loops at once is rare; what follows them becomes uncertain instead.
-    Effect::leaving(Destination::FunctionEnd).perhaps()
+    Effect::leaving(Destination::FunctionEnd, Status::Success).perhaps()
 }
 
 /// `[ … ]` where both sides are known; files and processes are not.

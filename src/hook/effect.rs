@@ -52,6 +52,8 @@ pub(super) enum Status {
 pub(super) struct Jump {
     pub(super) to: Destination,
     pub(super) certain: bool,
+    /// What the function or the script ends with.
+    status: Status,
 }
 
 /// How far a jump goes, near to far.
@@ -101,8 +103,8 @@ impl Effect {
         }
     }
 
-    pub(super) fn leaving(to: Destination) -> Effect {
-        Effect { jump: Some(Jump { to, certain: true }), ..Effect::quick(Status::Success) }
+    pub(super) fn leaving(to: Destination, status: Status) -> Effect {
+        Effect { jump: Some(Jump { to, certain: true, status }), ..Effect::quick(status) }
     }
 
     /// Whether nothing behind it is ever reached.
@@ -257,7 +259,9 @@ impl Effect {
 
     /// The end of a loop, function or subshell, where jumps to it stop.
     pub(super) fn caught(self, destination: Destination) -> Effect {
-        Effect { jump: self.jump.filter(|jump| jump.to > destination), ..self }
+        let Some(jump) = self.jump.filter(|jump| jump.to <= destination) else { return self };
+        let status = if jump.certain { jump.status } else { self.status.or(jump.status) };
+        Effect { jump: None, status, ..self }
     }
 }
 
@@ -344,7 +348,9 @@ fn earliest(first: Option<Duration>, second: Option<Duration>) -> Option<Duratio
 
 fn farther(first: Option<Jump>, second: Option<Jump>) -> Option<Jump> {
     match (first, second) {
-        (Some(first), Some(second)) => Some(if second.to > first.to { second } else { first }),
+        (Some(first), Some(second)) => {
+            Some(Jump { status: first.status.or(second.status), ..if second.to > first.to { second } else { first } })
+        }
         (first, second) => first.or(second),
     }
 }

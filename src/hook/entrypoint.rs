@@ -10,7 +10,7 @@ use std::cell::Cell;
 
 use super::File;
 use super::describe::{simple_commands, words};
-use super::lasting::{holds_script, is_daemon};
+use super::lasting::{holds_script, is_chore, is_daemon};
 use super::script::{Command, Connector, Item, List, Pipeline, Simple};
 use super::shell;
 use super::signals::{self, Told};
@@ -276,8 +276,8 @@ impl Script<'_> {
                 end = last_job.take().unwrap_or(end).followed();
                 continue;
             }
-            // An `exec` ends the script wherever it stands.
-            if tail.kind == Kind::Replaced && item.rest.is_empty() && is_exec(&item.first) {
+            // An `exec` ends the script wherever it stands, and what gives up behind one is for failures.
+            if tail.kind == Kind::Replaced && (item.rest.is_empty() && is_exec(&item.first) || gives_up(list)) {
                 return tail;
             }
             // `app & tail -f log`: what stands behind a program in the background only keeps the shell busy.
@@ -366,15 +366,19 @@ impl Script<'_> {
 
     /// The way that needs the shell most, of those that do not give up.
     fn ways<'b>(&self, bodies: impl Iterator<Item = &'b List>) -> Tail {
-        let gives_up =
-            |body: &List| body.last().is_some_and(|it| it.rest.is_empty()) && last_words(body) == ["exit", "1"];
         let tails = bodies.filter(|body| !gives_up(body)).map(|body| {
             let tail = self.tail(body);
             let frame = if tail.frame == Frame::Loop { Frame::Loop } else { Frame::Branch };
             Tail { kind: if tail.kind == Kind::Last { Kind::Wrapped } else { tail.kind }, frame, ..tail }
         });
-        let none = Tail::nothing();
-        tails.fold(none, |worst, tail| if tail.kind > worst.kind { tail } else { worst })
+        let tails: Vec<Tail> = tails.collect();
+        // Who writes `exec` in one way has left it out where a program ends by itself.
+        let hands_over = tails.iter().any(|it| it.kind == Kind::Replaced);
+        let counts = |it: &Tail| !hands_over || it.kind != Kind::Wrapped || !is_chore(&it.words);
+        tails
+            .into_iter()
+            .filter(counts)
+            .fold(Tail::nothing(), |worst, tail| if tail.kind > worst.kind { tail } else { worst })
     }
 
     fn simple(&self, simple: &Simple) -> Tail {
@@ -435,6 +439,10 @@ impl Script<'_> {
             _ => None,
         })
     }
+}
+
+fn gives_up(list: &List) -> bool {
+    list.last().is_some_and(|it| it.rest.is_empty()) && last_words(list) == ["exit", "1"]
 }
 
 /// Whether a chain begins with a question, so that the rest of it may not run.

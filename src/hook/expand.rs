@@ -122,7 +122,7 @@ impl Machine<'_, '_> {
             // Names that no program takes for a process of the container.
             "!" => return Some(Value::known(format!("%job{}", self.jobs.len().saturating_sub(1)))),
             "$" => return Some(Value::known("%self")),
-            "?" | "-" => return Some(Value::opaque(format!("${name}"))),
+            "?" | "-" | "RANDOM" | "SECONDS" => return Some(Value::opaque(format!("${name}"))),
             _ => {}
         }
         if let Some(value) = self.variables.get(name) {

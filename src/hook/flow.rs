@@ -196,7 +196,7 @@ impl Machine<'_, '_> {
                 total = total.then(rest);
                 total.waits = true;
                 if !uncertain {
-                    total = total.then(Effect::leaving(Destination::ScriptEnd));
+                    total = total.then(Effect::leaving(Destination::ScriptEnd, Status::Success));
                 }
                 break;
             }

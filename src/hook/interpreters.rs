@@ -11,6 +11,10 @@ use super::wrappers::without_version;
 /// A call that sleeps, with the seconds in one unit of its argument.
 type Call = (&'static str, f64);
 
+/// The words with which blocks begin.
+const OPENING: &[&str] =
+    &["class", "def", "except", "for", "foreach", "function", "if", "sub", "unless", "until", "while"];
+
 /// The effect of an interpreter, `None` when the program is none.
 pub(super) fn interpret(name: &str, arguments: &[Value]) -> Option<Effect> {
     let name = name.to_ascii_lowercase();
@@ -38,6 +42,10 @@ fn code<'w>(flags: &[&str], arguments: &'w [Value]) -> Option<&'w str> {
 fn statements(code: &str, calls: &[Call], harmless: &[&str]) -> Effect {
     let mut total = Effect::quick(Status::Success);
     for statement in code.split([';', '\n']).map(str::trim).filter(|statement| !statement.is_empty()) {
+        // What follows may run any number of times.
+        if OPENING.contains(&statement.split([' ', '(', ':']).next().unwrap_or(statement)) {
+            return total.then(Effect::ordinary());
+        }
         let is_harmless = harmless.iter().any(|start| statement.starts_with(start));
         let call = calls.iter().find_map(|(name, unit)| Some(argument(statement, name)? * unit));
         total = total.then(match call {

@@ -37,6 +37,12 @@ pub(super) fn is_daemon(words: &[String]) -> bool {
     }
 }
 
+/// Whether a command prepares a database, by a word of it: `manage.py migrate`, `rails db:seed`.
+pub(super) fn is_chore(words: &[String]) -> bool {
+    let mut parts = words.iter().flat_map(|word| word.split([':', '/', '.', '-', '_']));
+    parts.any(|part| ["alembic", "migrate", "migration", "migrations", "seed"].contains(&part))
+}
+
 /// Whether a command starts a known server or worker that runs in the foreground until it is told to stop. Of any other
 /// one in front of further commands it is more likely that it prepares something.
 pub(super) fn holds_script(words: &[String]) -> bool {
@@ -89,6 +95,8 @@ mod tests {
             ("celery worker && exec ./serve", Pid1::Exec, "./serve"),
             ("[ $ROLE = jobs ] && celery worker; ./serve", Pid1::DependsOnShell, "./serve"),
             ("if [ $ROLE = jobs ]; then celery worker; fi; ./serve", Pid1::DependsOnShell, "./serve"),
+            ("if [ $ROLE = setup ]; then ./manage migrate; else exec ./serve; fi", Pid1::Exec, "./serve"),
+            ("./migrate && exec ./serve\n./notify failed\nexit 1", Pid1::Exec, "./serve"),
             ("node seed.js && ./serve", Pid1::DependsOnShell, "./serve"),
         ] {
             let entry = entrypoint(&["sh", "-c", script]);

@@ -38,6 +38,10 @@ pub(super) struct Machine<'v, 'a> {
     pub(super) jobs: Vec<Job>,
     /// `set -e`
     pub(super) exits_on_error: bool,
+    /// `set -o pipefail`
+    pub(super) pipes_fail: bool,
+    /// For each function that runs, the values that its local variables hide.
+    pub(super) hidden: Vec<BTreeMap<String, Option<Value>>>,
     /// In a condition, where `set -e` does not apply.
     pub(super) guarded: bool,
     /// In the condition of a branch or a loop, where an ordinary command is a question.
@@ -76,6 +80,8 @@ pub(super) struct Job {
     /// `wait` finds it only in the shell that started it.
     pub(super) waitable: bool,
     pub(super) waited: bool,
+    /// It got a signal, so it may end at any time.
+    pub(super) signalled: bool,
 }
 
 /// What a shell makes of syntax that is not in POSIX.
@@ -116,6 +122,8 @@ impl<'v, 'a> Machine<'v, 'a> {
             functions: BTreeMap::new(),
             jobs: Vec::new(),
             exits_on_error: false,
+            pipes_fail: false,
+            hidden: Vec::new(),
             guarded: false,
             asking: false,
             in_background: false,
@@ -203,7 +211,7 @@ impl<'v, 'a> Machine<'v, 'a> {
         if self.exits_on_error && !outer && !negated && !succeeds {
             // A failure before the last `&&` does not end the script, so only a single command is certain.
             let certain = item.rest.is_empty() && effect.status == Status::Failure;
-            let exit = Effect::leaving(Destination::ScriptEnd);
+            let exit = Effect::leaving(Destination::ScriptEnd, Status::Failure);
             let status = effect.status;
             return effect.then(if certain { exit } else { exit.perhaps() }).with_status(status);
         }
@@ -216,8 +224,17 @@ impl<'v, 'a> Machine<'v, 'a> {
         let effect = match pipeline.commands.as_slice() {
             [command] => self.command(command),
             commands => {
+                let pipes_fail = self.pipes_fail;
                 let stages = commands.iter().map(|command| self.in_subshell(|shell| shell.command(command)));
-                stages.reduce(Effect::beside).unwrap_or_else(|| Effect::quick(Status::Success))
+                let joined = |writer: Effect, reader: Effect| {
+                    let may_fail = pipes_fail && matches!(writer.status, Status::Failure | Status::Unknown);
+                    let status =
+                        if may_fail && reader.status != Status::Failure { Status::Unknown } else { reader.status };
+                    // It ends with its next line once the reader has gone, as behind `grep -q`.
+                    let writer = if writer.duration == super::Bounds::endless() { writer.perhaps() } else { writer };
+                    writer.beside(reader).with_status(status)
+                };
+                stages.reduce(joined).unwrap_or_else(|| Effect::quick(Status::Success))
             }
         };
         self.guarded = outer;
@@ -312,7 +329,15 @@ impl<'v, 'a> Machine<'v, 'a> {
         self.depth += 1;
         let positional = std::iter::once(name).chain(arguments).cloned().collect();
         let outer = std::mem::replace(&mut self.positional, positional);
+        self.hidden.push(BTreeMap::new());
         let effect = self.command(function).caught(Destination::FunctionEnd);
+        for (name, value) in self.hidden.pop().into_iter().flatten() {
+            let variables = Rc::make_mut(&mut self.variables);
+            match value {
+                Some(value) => variables.insert(name, value),
+                None => variables.remove(&name),
+            };
+        }
         self.positional = outer;
         self.depth -= 1;
         effect
@@ -339,6 +364,7 @@ impl<'v, 'a> Machine<'v, 'a> {
             depth: self.depth,
             waitable: true,
             waited: false,
+            signalled: false,
         });
         at_once.unwrap_or_else(|| Effect::quick(Status::Success)).with_status(Status::Success)
     }
@@ -348,7 +374,7 @@ impl<'v, 'a> Machine<'v, 'a> {
         let variables = self.variables.clone();
         let positional = self.positional.clone();
         let functions = self.functions.clone();
-        let exits_on_error = self.exits_on_error;
+        let options = (self.exits_on_error, self.pipes_fail);
         let outside: Vec<bool> = self.jobs.iter().map(|job| job.waitable).collect();
         for job in &mut self.jobs {
             job.waitable = false;
@@ -360,7 +386,7 @@ impl<'v, 'a> Machine<'v, 'a> {
         self.variables = variables;
         self.positional = positional;
         self.functions = functions;
-        self.exits_on_error = exits_on_error;
+        (self.exits_on_error, self.pipes_fail) = options;
         effect
     }
 

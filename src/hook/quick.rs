@@ -20,7 +20,6 @@ const SUCCEEDING: &[&str] = &[
     "echo",
     "fusermount",
     "fusermount3",
-    "hash",
     "hostname",
     "id",
     "install",
@@ -30,7 +29,6 @@ const SUCCEEDING: &[&str] = &[
     "mktemp",
     "mv",
     "popd",
-    "printenv",
     "printf",
     "pushd",
     "pwd",
@@ -60,8 +58,8 @@ const FILTERING: &[&str] = &["awk", "cut", "head", "md5sum", "sed", "sha256sum",
 
 /// They answer a question, so either status is normal.
 const ASKING: &[&str] = &[
-    "cat", "cmp", "diff", "egrep", "expr", "fgrep", "file", "find", "getent", "getopts", "grep", "jobs", "jq", "let",
-    "ls", "lsof", "netstat", "pgrep", "pidof", "ps", "readlink", "realpath", "ss", "stat", "type", "which",
+    "cat", "cmp", "diff", "egrep", "expr", "fgrep", "file", "find", "getent", "getopts", "grep", "jobs", "jq", "ls",
+    "lsof", "netstat", "pgrep", "pidof", "ps", "readlink", "realpath", "ss", "stat", "type", "which",
 ];
 
 /// They answer one as well, and ask somebody else first.
@@ -83,6 +81,8 @@ pub(super) fn known(name: &str, words: &[&str]) -> Option<Effect> {
         {
             None
         }
+        "awk" if arguments.iter().any(|word| word.contains("exit")) => Some(Effect::quick(Status::Unknown)),
+        "hash" | "let" | "printenv" => Some(Effect::quick(Status::Expected)),
         "wget" if arguments.contains(&"--spider") => Some(question()),
         "curl" | "wget" => Some(Effect::lasting(stops::limit(name, arguments), Status::Expected)),
         "ping" => Some(ping(arguments)),

@@ -10,6 +10,7 @@ mod cursor;
 mod lines;
 mod words;
 
+pub(super) use arithmetic::parse as arithmetic;
 use cursor::Cursor;
 use lines::HereDocument;
 

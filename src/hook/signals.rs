@@ -6,7 +6,7 @@
 //! All of this was tried with dash 0.5.12 and bash 5.2 in a pid namespace of their own.
 
 use super::describe::words;
-use super::script::{Command, Item, List, Simple};
+use super::script::{Command, Connector, Item, List, Simple};
 use super::{quick, shell, wrappers::basename};
 
 /// What a script tells its program.
@@ -62,7 +62,13 @@ fn in_passing(list: &List, trap: &[String]) -> Option<String> {
     let tells =
         lines.into_iter().find(|line| is(line, &["kill"]) && line.last().is_some_and(|pid| pid.starts_with('$')))?;
     let at = list.iter().position(|item| begins(item, "wait"))?;
-    let ends = handler.iter().any(|item| begins(item, "exit")) || list.get(at + 1..)?.iter().all(at_once);
+    // `wait || wait` goes on where the trap has ended the first.
+    let waits_again = list.get(at)?.rest.iter().any(|(connector, next)| {
+        let is_wait = |it: &Command| matches!(it, Command::Simple(simple) if is(&words(simple), &["wait"]));
+        *connector == Connector::Or && next.commands.iter().any(is_wait)
+    });
+    let ends =
+        handler.iter().any(|item| begins(item, "exit")) || !waits_again && list.get(at + 1..)?.iter().all(at_once);
     (ends && handler.iter().all(at_once)).then(|| tells.join(" "))
 }
 

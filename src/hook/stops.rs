@@ -285,15 +285,19 @@ fn killed(name: &str, arguments: &[Value], helper: &dyn Fn(&str) -> bool) -> Opt
                 word.trim_start_matches("--signal=").clone_into(&mut signal);
             }
             _ => match word.strip_prefix('-') {
-                Some(name) if is_signal(name) => name.clone_into(&mut signal),
+                Some(name) if is_signal(name) || name.starts_with('$') => name.clone_into(&mut signal),
                 Some(number) if name == "kill" && number.parse::<u32>().is_ok() => targets.push(word),
                 Some(_) => {}
                 None => targets.push(word),
             },
         }
     }
-    let ours = |target: &&str| target.starts_with('%');
+    let ours = |target: &&str| target.starts_with('%') || target.starts_with("$(jobs");
     let signal = stop_signal(&signal)?;
+    // The kernel keeps SIGKILL from process 1, unless it comes from outside of the container.
+    if signal == "KILL" && name == "kill" && targets == ["1"] {
+        return None;
+    }
     // On SIGQUIT Java prints what its threads do, and goes on.
     if signal == "QUIT" && targets.iter().any(|target| target.contains("java")) {
         return None;
@@ -306,7 +310,7 @@ fn killed(name: &str, arguments: &[Value], helper: &dyn Fn(&str) -> bool) -> Opt
 
 /// Whether `-NAME` names a signal rather than an option or a process group.
 fn is_signal(name: &str) -> bool {
-    let bare = name.strip_prefix("SIG").unwrap_or(name);
+    let bare = name.strip_prefix("SIG").or_else(|| name.strip_prefix("sig")).unwrap_or(name);
     matches!(bare.parse::<u32>(), Ok(number) if number <= 64)
         || (bare.len() > 2 && bare.chars().all(|letter| letter.is_ascii_uppercase() || letter.is_ascii_digit()))
         || matches!(bare, "term" | "int" | "quit" | "kill" | "hup" | "usr1" | "usr2" | "winch")

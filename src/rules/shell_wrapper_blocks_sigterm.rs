@@ -143,6 +143,13 @@ fn advice(process: &Process<'_>, blocked: Blocked) -> String {
     // What ends by itself would be started with growing pauses by the kubelet.
     let has_to_stay = blocked == Blocked::BetweenRuns || process.declines_exec() || process.does_chores();
     match entry.frame {
+        _ if blocked == Blocked::InPassing
+            && entry.in_passing.as_deref().is_some_and(|kill| kill.contains("$(jobs"))
+            && entry.shell.as_deref() != Some("bash") =>
+        {
+            "let the `trap` name each program by its `$!`, and wait, as in `kill $!; wait $!`: in dash and busybox, `$(jobs -p)` is empty"
+                .to_owned()
+        }
         _ if blocked == Blocked::InPassing => {
             // Without their numbers it would also wait for those that nobody tells.
             let kill = entry.in_passing.as_deref().unwrap_or_default();

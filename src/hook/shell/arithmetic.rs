@@ -46,7 +46,7 @@ const ASSIGNING: [(&str, Option<Binary>); 10] = [
     ("|=", None),
 ];
 
-pub(super) fn parse(text: &str) -> Arithmetic {
+pub(in crate::hook) fn parse(text: &str) -> Arithmetic {
     let mut expression = Expression { cursor: Cursor::new(text), operands_left: MOST_OPERANDS };
     let result = expression.binary(0);
     result.filter(|_| expression.cursor.peek().is_none()).unwrap_or(Arithmetic::Opaque)
