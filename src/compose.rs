@@ -48,8 +48,8 @@ pub struct Rendering {
     pub orders: BTreeSet<SourceId>,
     /// The files that order a chart with its own values. They take no part in it.
     pub takers: BTreeSet<SourceId>,
-    /// Those of the inputs whose text is not yet what is applied: templates, and their values. Nothing in them can be repaired as
-    /// if it were.
+    /// Those of the inputs whose text is not yet what is applied: templates, and their values. Nothing in them can be
+    /// repaired as if it were.
     pub templates: BTreeSet<SourceId>,
     /// What was refused or has no effect, at places in the files.
     pub problems: Vec<Problem>,

@@ -438,6 +438,11 @@ fn removed_by(help: &str) -> Option<&str> {
     help.strip_prefix("remove `").and_then(|rest| rest.split('`').next())
 }
 
+/// Help for a patch or a file of values, in which a field that is left out stays.
+fn in_layer(help: &str) -> String {
+    help.replacen(" and remove `rollingUpdate`", " and `rollingUpdate: null`", 1)
+}
+
 /// How a patch takes away the fields that the first way of some help does without.
 pub(super) fn nulls<'f>(help: &str, fields: impl Iterator<Item = &'f str>) -> Option<String> {
     let nulls: Vec<String> =

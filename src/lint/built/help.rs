@@ -45,11 +45,7 @@ impl Carrier<'_> {
         if let Some(field) = named.or_else(|| marked().filter(|_| is_of_line)) {
             return format!("{help}{}", self.removal(field, object, origin));
         }
-        let help = if self.is_count(origin) {
-            help
-        } else {
-            help.replacen(" and remove `rollingUpdate`", " and `rollingUpdate: null`", 1)
-        };
+        let help = if self.is_count(origin) { help } else { super::in_layer(&help) };
         if marked() == Some("volumeClaimTemplates") {
             return format!(
                 "{help}, with all that the base has in that list, which it replaces; a StatefulSet that exists has to be created anew for that"

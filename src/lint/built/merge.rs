@@ -177,7 +177,8 @@ impl Project<'_> {
                 }
                 let repair = diagnostic.finding.repair.take();
                 let removed = repair.iter().flat_map(Repair::removed).chain(takes_away.filter(|_| repair.is_none()));
-                let nulls = nulls(help, removed);
+                let help = super::in_layer(help);
+                let nulls = nulls(&help, removed);
                 match diagnostic.object.as_ref().filter(|it| OTHER_WORKLOADS.contains(&it.kind.as_str())) {
                     Some(object) if diagnostic.container.is_some() => {
                         note.push_str(&format!(
@@ -187,7 +188,6 @@ impl Project<'_> {
                     }
                     _ => note.extend(nulls.map(|nulls| format!(", with {nulls}"))),
                 }
-                let help = help.replacen(" and remove `rollingUpdate`", " and `rollingUpdate: null`", 1);
                 diagnostic.finding.help = Some(if help.is_empty() { note } else { noted(&help, &note) });
             }
             let changed = diagnostic.finding.repair.iter().flat_map(|repair| &repair.changes);

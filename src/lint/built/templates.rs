@@ -166,12 +166,9 @@ impl Carrier<'_> {
             None => help,
         };
         let help = match help.contains(" in `strategy`").then(|| keys::of_strategy(template, origin)).flatten() {
-            // Files of values are merged.
-            Some(key) => help.replacen(" and remove `rollingUpdate`", " and `rollingUpdate: null`", 1).replacen(
-                " in `strategy`",
-                &format!(" in `{key}` of the chart's values"),
-                1,
-            ),
+            Some(key) => {
+                super::in_layer(&help).replacen(" in `strategy`", &format!(" in `{key}` of the chart's values"), 1)
+            }
             None => help,
         };
         // The grace period of a probe is not that of its pod.
