@@ -655,3 +655,27 @@ fn help_names_the_label_that_an_include_overrides() {
     write("charts/web/templates/web.yaml", &web);
     advises(&project, "object-rejected", "let the template print `app` once");
 }
+
+#[test]
+fn a_file_of_values_may_win_over_those_that_are_written_out() {
+    let helmfile = |values: &str| format!("releases:\n- name: web\n  chart: ./charts/web\n  {values}\n");
+    let kustomization =
+        |values: &str| format!("helmCharts: [{{name: web, valuesInline: {{replicas: 1}}, {values}}}]\n");
+    for (file, text, is_blocked) in [
+        ("helmfile.yaml", helmfile("values: [{replicas: 1}, many.yaml]"), false),
+        ("helmfile.yaml", helmfile("values: [many.yaml, {replicas: 1}]"), true),
+        ("helmfile.yaml", helmfile("values: [{replicas: 2}, many.yaml]\n  set: [{name: replicas, value: 1}]"), true),
+        ("helmfile.yaml", helmfile("values: [{replicas: 1}]\n  setString: [{name: replicas, value: '3'}]"), false),
+        ("helmfile.yaml", helmfile("values: [{replicas: 1}]\n  valuesTemplate: [many.yaml]"), false),
+        ("helmfile.yaml", helmfile("values: [{replicas: 1}]\n  jsonPatches: [more.yaml]"), false),
+        ("kustomization.yaml", kustomization("valuesFile: many.yaml"), true),
+        ("kustomization.yaml", kustomization("valuesFile: many.yaml, valuesMerge: merge"), false),
+        ("kustomization.yaml", kustomization("valuesMerge: merge"), false),
+        ("kustomization.yaml", kustomization("additionalValuesFiles: [many.yaml]"), false),
+    ] {
+        let Some((project, write)) = chart(2, true) else { return };
+        write("many.yaml", "replicas: 4\n");
+        write(file, &text);
+        assert_eq!(blocks(&project), is_blocked, "{text}");
+    }
+}

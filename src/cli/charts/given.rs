@@ -183,8 +183,9 @@ pub(super) fn all<'f>(
                 continue;
             };
             if let Some((kind, program)) = patchable {
+                let targets = [(*kind, &*release.name), (kind, ""), ("", &release.name)];
                 let patch =
-                    [&*release.name, ""].iter().find_map(|name| patches.get(&((*kind).to_owned(), (*name).to_owned())));
+                    targets.iter().find_map(|(kind, name)| patches.get(&((*kind).to_owned(), (*name).to_owned())));
                 if *is_patch {
                     release.amend(release.chart.place, &format!("{program}, for its values in what this file patches"));
                     release.is_uncounted = true;
@@ -200,7 +201,7 @@ pub(super) fn all<'f>(
                 config_maps(&mut release, file, &maps, texts)
             };
             let is_packed = release.package.is_some();
-            let given = given(release, found, &Ordering { layout, top: &top, file, text: &text, is_only });
+            let given = given(release, found, &Ordering { layout, top: &top, file, text: &text, is_only }, texts);
             let is_focus = is_concerned || given.orders().any(|id| focus.contains(&id));
             if is_packed {
                 packed.push((layout, given, is_focus));
@@ -328,6 +329,9 @@ fn config_maps(
                     (Ok(_), true) => {
                         release.files.push(Way { start: Start::Found, path: slashes(&values).into_owned(), ..way });
                     }
+                    (Ok(_), false) => {
+                        release.lack_values(from.place, &format!("Flux, for `{}` behind other values", way.path));
+                    }
                     _ => release.lacks.push(Open::new(from.place, format!("`{}`, which is not there", way.path))),
                 }
             }
@@ -366,7 +370,12 @@ struct Ordering<'o> {
 }
 
 /// What a release gives a chart, with the values that it has from elsewhere and the texts that these are in.
-fn given(release: Release, found: (Inline, Vec<(SourceId, String)>), ordering: &Ordering<'_>) -> Given {
+fn given(
+    mut release: Release,
+    found: (Inline, Vec<(SourceId, String)>),
+    ordering: &Ordering<'_>,
+    read: &Texts,
+) -> Given {
     let Ordering { layout, top, file, text, is_only } = ordering;
     let source = file.source();
     let beside = Path::new(source.location()).parent().unwrap_or(top);
@@ -385,6 +394,9 @@ fn given(release: Release, found: (Inline, Vec<(SourceId, String)>), ordering: &
         };
         let file = physical_file(&start.join(&way.path));
         if file.is_file() && file.starts_with(top) {
+            for (_, earlier) in release.outvoting.iter().filter(|(it, _)| *it == way) {
+                release.inline.give_way(earlier, &read.read(&file).unwrap_or_default());
+            }
             given.files.push(file);
         } else if !way.is_optional {
             given.lacks.push(Open::new(way.place, format!("`{}`, which is not there", way.path)));

@@ -6,10 +6,13 @@ use serde_json::Map;
 
 use super::amended::tells;
 use super::appsets;
-use super::releases::{Fill, Package, Release, Start, blank, filled, str_of, text_of, way};
+use super::releases::{Fill, Package, Release, Start, Way, blank, filled, str_of, text_of, way};
 use super::template::{Kind, pieces};
 use crate::compose::Open;
 use crate::yaml::{Node, Value};
+
+/// The fields of a release that change what Helm prints.
+const PATCHES: &[&str] = &["jsonPatches", "strategicMergePatches", "transformers"];
 
 /// Whether a file is read by helmfile.
 /// Source: helmfile `docs/index.md`, "Templates" and "Environment".
@@ -82,22 +85,29 @@ fn release(root: Node<'_>, item: Node<'_>, written: &str, fill: Fill<'_>) -> Opt
     let chart = filled(way(Start::Beside, item.get("chart")?.value)?, fill);
     let mut release = Release::new(fill(str_of(item, "name")?), chart);
     release.package = package(&release.chart.path, fill(&text_of(item, "version")));
+    let handler = str_of(item, "missingFileHandler").or_else(|| str_of(root, "missingFileHandler"));
+    let is_optional = handler.is_some_and(|it| it != "Error");
     for values in item.get("values").into_iter().flat_map(|entry| entry.value.items()) {
         if values.value() == Value::Mapping {
             release.inline.add(values, fill);
         } else if let Some(file) = way(Start::Beside, values) {
-            release.file(filled(file, fill), "helmfile");
+            release.file(Way { is_optional, ..filled(file, fill) }, "helmfile");
         }
     }
     for file in item.get("secrets").into_iter().flat_map(|entry| entry.value.items()) {
         release.lacks.push(Open::new(file.span(), "secrets that helmfile decrypts"));
     }
-    item.get("set").into_iter().flat_map(|entry| entry.value.items()).for_each(|item| release.inline.set(item, fill));
+    let single = ["set", "setString"].into_iter().filter_map(|key| item.get(key)).flat_map(|entry| entry.value.items());
+    single.for_each(|item| release.inline.set(item, fill));
     release.note_expressions("helmfile");
     for entry in item.entries() {
         let text = written.get(entry.key_span.start as usize..entry.value.span().end as usize).unwrap_or("");
         if entry.key == "inherit" && entry.value.items().any(|it| may_bring_values(root, it)) {
             release.lack_values(entry.key_span, "helmfile, for its inherited values");
+        } else if ["setTemplate", "valuesTemplate"].contains(&entry.key) && (tells(text) || text.contains(".yaml")) {
+            release.lack_values(entry.key_span, &format!("helmfile, for its `{}`", entry.key));
+        } else if PATCHES.contains(&entry.key) && (tells(text) || text.contains(".yaml")) {
+            release.amend(entry.key_span, &format!("helmfile, for what its `{}` change", entry.key));
         } else if ["values", "set"].contains(&entry.key)
             && conditional(text).any(|it| tells(it) || it.contains(".yaml"))
         {

@@ -56,6 +56,14 @@ impl Inline {
         self
     }
 
+    /// Leaves out what a file of values sets, too, of those that stand `earlier` than that file.
+    pub fn give_way(&mut self, earlier: &Self, file: &str) {
+        let range = yaml::documents(file).into_iter().next().unwrap_or_default();
+        if let Some(tree) = yaml::parse(SourceId(0), file, range).trees.first() {
+            give_way(&mut self.values, &earlier.values, tree.root());
+        }
+    }
+
     /// Takes a `name` and a `value`, as `--set` does.
     pub(super) fn set(&mut self, item: Node<'_>, fill: Fill<'_>) {
         let (Some(name), Some(value)) = (str_of(item, "name"), item.get("value")) else { return };
@@ -73,6 +81,19 @@ impl Inline {
             put(self.values.entry(first.clone()).or_insert(Json::Null), rest, json);
             let place = Span { start: value.key_span.start, ..value.value.span() };
             self.set.push(Set { path, place });
+        }
+    }
+}
+
+fn give_way(values: &mut Map<String, Json>, earlier: &Map<String, Json>, file: Node<'_>) {
+    for (key, early) in earlier {
+        let Some(later) = file.get(key).map(|entry| entry.value) else { continue };
+        match (values.get_mut(key), early) {
+            (Some(Json::Object(values)), Json::Object(early)) if later.value() == Value::Mapping => {
+                give_way(values, early, later);
+            }
+            (Some(value), _) if value == early => drop(values.remove(key)),
+            _ => {}
         }
     }
 }

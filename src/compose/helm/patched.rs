@@ -72,7 +72,7 @@ fn sets_values(patch: &str) -> bool {
     let behind = |key: &str| patch.split_once(key).map(|(_, rest)| rest);
     ["valuesFiles", "valueFiles"].iter().any(|key| patch.contains(key))
         || behind("valuesFrom").is_some_and(|from| from.contains("ConfigMap"))
-        || ["values", "parameters"].into_iter().filter_map(behind).any(tells)
+        || ["values", "parameters", "postRenderers"].into_iter().filter_map(behind).any(tells)
 }
 
 fn word(node: Node<'_>, path: &[&str]) -> String {

@@ -28,6 +28,8 @@ pub struct Release {
     pub from: Vec<ValuesFrom>,
     /// Values that are written here, which win over those of files.
     pub inline: Inline,
+    /// The files that win over some of these after all, each with those.
+    pub outvoting: Vec<(Way, Inline)>,
     /// Values that are neither here nor in a file of the repository.
     pub lacks: Vec<Open>,
     /// Whether it is changed in a way that is not rendered here, and that may matter.
@@ -228,8 +230,9 @@ fn of_flux(root: Node<'_>) -> Option<Release> {
         release.given_name = format!("{namespace}-{}", release.name);
     }
     let files = template.get("valuesFiles").into_iter().flat_map(|entry| entry.value.items());
+    let is_optional = template.at(&["ignoreMissingValuesFiles"]).is_some_and(|it| it.value() == Value::Bool(true));
     for file in files.filter_map(|file| way(of_files, file)) {
-        release.file(file, "Flux");
+        release.file(Way { is_optional, ..file }, "Flux");
         release.replaces_own = true;
     }
     for from in spec.get("valuesFrom").into_iter().flat_map(|entry| entry.value.items()) {
@@ -294,12 +297,15 @@ fn of_kustomize(root: Node<'_>) -> Vec<Release> {
         let chart = Way { start: Start::Beside, path, place: item.span(), is_optional: false };
         let mut release = Release::new(str_of(item, "releaseName").unwrap_or(name).to_owned(), chart);
         let is_replaced = str_of(item, "valuesMerge") == Some("replace") && item.get("valuesInline").is_some();
+        let own = item.get("valuesFile").filter(|_| !is_replaced).and_then(|entry| way(Start::Beside, entry.value));
+        let inline = item.get("valuesInline").map(|entry| entry.value);
+        let (early, late) = if str_of(item, "valuesMerge") == Some("merge") { (inline, None) } else { (None, inline) };
+        early.into_iter().for_each(|values| release.inline.add(values, &str::to_owned));
+        let of_chart = Way { start: Start::Chart, path: "values.yaml".to_owned(), ..release.chart.clone() };
+        own.or(early.map(|_| of_chart)).into_iter().for_each(|file| release.file(file, "Kustomize"));
+        late.into_iter().for_each(|values| release.inline.add(values, &str::to_owned));
         let more = item.get("additionalValuesFiles").into_iter().flat_map(|entry| entry.value.items());
-        let files = item.get("valuesFile").filter(|_| !is_replaced).map(|entry| entry.value).into_iter().chain(more);
-        files.filter_map(|file| way(Start::Beside, file)).for_each(|file| release.file(file, "Kustomize"));
-        if let Some(values) = item.get("valuesInline") {
-            release.inline.add(values.value, &str::to_owned);
-        }
+        more.filter_map(|file| way(Start::Beside, file)).for_each(|file| release.file(file, "Kustomize"));
         release.number = Some(number);
         release.namespace = str_of(item, "namespace").or_else(|| str_of(root, "namespace")).map(str::to_owned);
         str_of(item, "releaseName").unwrap_or(RELEASE).clone_into(&mut release.given_name);
@@ -319,6 +325,7 @@ impl Release {
             replaces_own: false,
             from: Vec::new(),
             inline: Inline::default(),
+            outvoting: Vec::new(),
             lacks: Vec::new(),
             is_amended: false,
             is_uncounted: false,
@@ -353,17 +360,20 @@ impl Release {
     }
 
     /// Notes that it has values which may say anything.
-    pub(super) fn lack_values(&mut self, place: Span, needs: &str) {
+    pub(crate) fn lack_values(&mut self, place: Span, needs: &str) {
         self.lacks.push(Open::new(place, needs));
         self.is_uncounted = true;
     }
 
-    /// Takes a file, unless only some program knows what it is called or what is in it.
+    /// Takes a file that wins over all values so far, unless only some program knows what it is called or what is in it.
     pub(super) fn file(&mut self, file: Way, program: &str) {
         let path = &file.path;
-        if path.contains("{{") || path.contains("://") || path.ends_with(".gotmpl") {
+        if path.contains(['{', '$', '*']) || path.contains("://") || path.ends_with(".gotmpl") {
             self.lack_values(file.place, &format!("{program}, for its values in `{path}`"));
         } else {
+            if !self.inline.values.is_empty() {
+                self.outvoting.push((file.clone(), self.inline.clone()));
+            }
             self.files.push(file);
         }
     }

@@ -9,12 +9,9 @@ use crate::compose::value::Node;
 /// Who makes the objects of a chart in a kustomization.
 pub(super) fn maker(kustomization: &Node<'_>, chart: &Node<'_>) -> Maker {
     let has = |name| field(chart, name).is_some();
-    // Here the values in the kustomization always win.
-    let loses_values =
-        has("valuesInline") && (has("additionalValuesFiles") || text(chart, "valuesMerge") == Some("merge"));
     Maker::Chart {
         awaits_namespace: text(chart, "namespace").or_else(|| text(kustomization, "namespace")).is_none(),
-        may_differ: loses_values || ["apiVersions", "kubeVersion", "nameTemplate"].into_iter().any(has),
+        may_differ: ["apiVersions", "kubeVersion", "nameTemplate"].into_iter().any(has),
     }
 }
 
