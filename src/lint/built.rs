@@ -84,17 +84,14 @@ impl Project<'_> {
         let keeps = |world: &World| {
             !appliers.is_empty() && world.file.objects.iter().any(|object| keep_built(appliers, world, object))
         };
-        let mut by_text: BTreeMap<(u64, [bool; 4]), Vec<&World>> = BTreeMap::new();
+        let mut by_text: BTreeMap<(u64, [bool; 3]), Vec<&World>> = BTreeMap::new();
         for world in worlds.iter().filter(|world| world.file.objects.iter().any(Object::is_analysed)) {
             let is_beside_flux = self.worlds.is_some_and(|worlds| worlds.is_beside_flux(world));
             let is_left_over = self.worlds.is_some_and(|worlds| self.is_left_over(worlds, world));
-            let is_aside = Purpose::of(&world.file.source) >= Purpose::Aside;
-            by_text
-                .entry((world.hash, [keeps(world), is_beside_flux, is_left_over, is_aside]))
-                .or_default()
-                .push(world);
+            by_text.entry((world.hash, [keeps(world), is_beside_flux, is_left_over])).or_default().push(world);
         }
-        (self.listener)(Step::Built(by_text.len()));
+        let groups_of_alike: Vec<Vec<&World>> = by_text.values().flat_map(|alike| without_copies(alike)).collect();
+        (self.listener)(Step::Built(groups_of_alike.len()));
         let above = OnceLock::new();
         let beside_base = |world: &World| -> BTreeSet<SourceId> {
             let above = above.get_or_init(|| self.worlds.map_or_default(Worlds::refused_above));
@@ -111,7 +108,7 @@ impl Project<'_> {
             };
             alike.iter().flat_map(judge).collect::<Vec<Instance>>()
         };
-        let mut found = by_parts(self.join, by_text.into_values().collect(), PART, &judge);
+        let mut found = by_parts(self.join, groups_of_alike, PART, &judge);
         found.sort_by(|a, b| a.order().cmp(&b.order()).then_with(|| a.rank().cmp(&b.rank())));
         found.dedup_by(|later, first| {
             let same = later.order() == first.order()
@@ -368,6 +365,17 @@ fn leave_one_cause(found: &mut Vec<Instance>) {
             !built.roots.iter().any(|root| causes.contains(&(finding.span, rule.id, root.name.clone())))
         });
     }
+}
+
+/// Worlds of one text, and apart from them those that are put aside or for tests, and share no file with the others.
+fn without_copies<'w>(alike: &[&'w World]) -> impl Iterator<Item = Vec<&'w World>> + use<'w> {
+    let is_aside = |world: &World| alike.len() > 1 && Purpose::of(&world.file.source) >= Purpose::Aside;
+    let in_use = LazyCell::new(|| -> BTreeSet<SourceId> {
+        alike.iter().filter(|it| !is_aside(it)).flat_map(|it| &it.rendering.inputs).copied().collect()
+    });
+    let is_copy = |world: &&World| is_aside(world) && world.rendering.inputs.is_disjoint(&in_use);
+    let (copies, others): (Vec<&World>, Vec<&World>) = alike.iter().copied().partition(is_copy);
+    [others, copies].into_iter().filter(|group| !group.is_empty())
 }
 
 /// Nobody wants more pods for tests than for users. Where production has as few on purpose, which is an info there, it is one

@@ -256,3 +256,15 @@ fn a_copy_for_tests_is_judged_apart_from_what_runs() {
     let said = run(&folder, &[]).1;
     assert!(said.contains("shop/all.yaml") && !said.contains("testdata/all.yaml"), "{said}");
 }
+
+#[test]
+fn an_overlay_for_tests_that_equals_production_costs_no_fix() {
+    let bare = TILL.lines().filter(|line| !line.contains("lifecycle")).collect::<Vec<_>>().join("\n");
+    let folder = project(&[
+        ("base/kustomization.yaml", "resources: [all.yaml]\n"),
+        ("base/all.yaml", &bare),
+        ("prod/kustomization.yaml", "resources: [../base]\n"),
+        ("test/kustomization.yaml", "resources: [../base]\n"),
+    ]);
+    assert!(run(&folder, &["--diff"]).1.contains("preStop"));
+}
