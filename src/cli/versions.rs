@@ -41,7 +41,7 @@ pub(super) fn names_old_webhook(text: &str) -> bool {
 /// The oldest version that a README allows, if that has no `preStop.sleep`: "Kubernetes 1.23+".
 pub(super) fn promised(readme: &str) -> Option<Version> {
     let mut versions = readme.split("Kubernetes").skip(1).filter_map(|rest| {
-        let (sign, rest) = rest.split_once("1.").filter(|(sign, _)| sign.chars().all(|it| " :`*>=≥v".contains(it)))?;
+        let (sign, rest) = rest.split_once("1.").filter(|(sign, _)| sign.chars().all(|it| " :`*|>=≥v".contains(it)))?;
         let behind = rest.trim_start_matches(|it: char| it.is_ascii_digit() || it == '.');
         let is_open =
             sign.contains(['>', '≥']) || ["+", " or later", " or newer"].iter().any(|it| behind.starts_with(it));

@@ -919,9 +919,11 @@ fn a_cluster_may_be_as_old_as_its_manifests() {
 #[test]
 fn a_cluster_may_be_as_old_as_the_readme_allows() {
     let web = deployment("          image: registry.tide.net/tide:1");
-    for (readme, applicability) in
-        [("Needs Kubernetes ≥ 1.29.", "unsafe"), ("Needs Kubernetes ≥ 1.30. Kubernetes 1.24+ has gRPC.", "safe")]
-    {
+    for (readme, applicability) in [
+        ("Needs Kubernetes ≥ 1.29.", "unsafe"),
+        ("| Kubernetes | 1.28+ |", "unsafe"),
+        ("Needs Kubernetes ≥ 1.30. Kubernetes 1.24+ has gRPC.", "safe"),
+    ] {
         for (path, due) in [("README.md", applicability), ("k8s/README.md", applicability), ("old/README.md", "safe")] {
             let files = [("k8s/web.yaml", web.as_str()), ("k8s/service.yaml", SERVICE), (path, readme)];
             assert_eq!(first_finding("missing-prestop-delay", &files)["fix"]["applicability"], due, "{path}");
