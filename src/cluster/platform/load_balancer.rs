@@ -320,7 +320,9 @@ fn direct(annotations: &Labels) -> Option<(&Label, bool)> {
 
 fn is_alb(route: Of<'_, Route>) -> bool {
     let class = class_of(route).unwrap_or("alb");
+    // For a Gateway, the controller reads objects of its own and no annotation.
     !route.is_of_proxy
+        && route.object.group() != "gateway.networking.k8s.io"
         && (class.contains("alb") || !OTHER_INGRESS_CLASSES.iter().any(|other| class.contains(&other.name)))
 }
 
