@@ -82,7 +82,6 @@ pub(super) fn known(name: &str, words: &[&str]) -> Option<Effect> {
             None
         }
         "awk" if arguments.iter().any(|word| word.contains("exit")) => Some(Effect::quick(Status::Unknown)),
-        "hash" | "let" | "printenv" => Some(Effect::quick(Status::Expected)),
         "wget" if arguments.contains(&"--spider") => Some(question()),
         "curl" | "wget" => Some(Effect::lasting(stops::limit(name, arguments), Status::Expected)),
         "ping" => Some(ping(arguments)),
@@ -94,7 +93,7 @@ pub(super) fn known(name: &str, words: &[&str]) -> Option<Effect> {
         "kill" | "pkill" | "killall" if arguments.iter().any(|word| matches!(*word, "0" | "-0")) => {
             Some(Effect::quick(Status::Unknown))
         }
-        "kill" | "pkill" | "killall" => Some(Effect::quick(Status::Expected)),
+        "hash" | "kill" | "killall" | "let" | "pkill" | "printenv" => Some(Effect::quick(Status::Expected)),
         "supervisorctl" if arguments.contains(&"status") => Some(Effect::quick(Status::Unknown)),
         _ if SUCCEEDING.contains(&name) => Some(Effect::quick(Status::Success)),
         _ if FILTERING.contains(&name) => Some(Effect::quick(Status::Expected)),

@@ -25,10 +25,12 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
             minutes => format!("{minutes} min"),
         };
         let place = deadline.place();
-        let anew = if cluster.is_unchangeable(workload.subject()) {
-            "; the pods of a Job that exists cannot be changed"
-        } else {
+        let anew = if !cluster.is_unchangeable(workload.subject()) {
             ""
+        } else if workload.is_made_anew_by_flux() {
+            "; Flux then deletes a Job that exists, even while it runs, and starts it anew"
+        } else {
+            "; the pods of a Job that exists cannot be changed"
         };
         let waits = if cluster.may_use(Feature::PodReplacementPolicy) && !workload.replaces_ended {
             ", with `podReplacementPolicy: Failed`"

@@ -10,6 +10,16 @@ use crate::model::{
 use crate::repair::{Applicability, Change, Repair, Target, Value};
 use crate::source::Span;
 
+/// Source: kustomize-controller `docs/spec/v1/kustomizations.md`, "Force".
+const FORCE: &str = "kustomize.toolkit.fluxcd.io/force";
+
+impl WorkloadRef<'_> {
+    /// Whether Flux deletes it and makes it again where the API server refuses a change.
+    pub fn is_made_anew_by_flux(&self) -> bool {
+        self.object.metadata.annotations.value(FORCE).is_some_and(|it| it.eq_ignore_ascii_case("enabled"))
+    }
+}
+
 impl Cluster<'_> {
     /// How bad it is that an update stops all pods of a workload before a new one is ready, however its manifest brings
     /// that about; `None` where nobody calls them.
@@ -69,7 +79,7 @@ impl Cluster<'_> {
 
     /// Whether Flux, Argo CD or Helm would apply such a change to what exists, and stop at its refusal.
     pub(crate) fn stalls_delivery(&self, subject: Subject) -> bool {
-        const ANEW: &[&str] = &["argocd.argoproj.io/hook", "helm.sh/hook", "kustomize.toolkit.fluxcd.io/force"];
+        const ANEW: &[&str] = &["argocd.argoproj.io/hook", "helm.sh/hook", FORCE];
         let stays = |workload: WorkloadRef<'_>| {
             let metadata = &workload.object.metadata;
             metadata.generate_name.is_absent() && ANEW.iter().all(|key| metadata.annotations.get(key).is_none())

@@ -284,7 +284,8 @@ pub fn kept(source: SourceId, location: &str, text: &str, name: &str, key: &str)
 }
 
 /// `helmCharts`. They are looked for in `helmGlobals.chartHome`, those of a repository in a folder for their version.
-/// Source: kustomize `api/internal/builtins/HelmChartInflationGenerator.go`, `absChartHome` and `templateCommand`.
+/// `valuesInline` win over `valuesFile`, or the chart's own, unless they are to be merged, and lose to all further files.
+/// Source: kustomize `api/internal/builtins/HelmChartInflationGenerator.go`, `absChartHome` and `replaceValuesInline`.
 fn of_kustomize(root: Node<'_>) -> Vec<Release> {
     let home = root.at(&["helmGlobals"]).and_then(|globals| str_of(globals, "chartHome")).unwrap_or("charts");
     let items = root.get("helmCharts").into_iter().flat_map(|entry| entry.value.items());
@@ -300,10 +301,16 @@ fn of_kustomize(root: Node<'_>) -> Vec<Release> {
         let own = item.get("valuesFile").filter(|_| !is_replaced).and_then(|entry| way(Start::Beside, entry.value));
         let inline = item.get("valuesInline").map(|entry| entry.value);
         let (early, late) = if str_of(item, "valuesMerge") == Some("merge") { (inline, None) } else { (None, inline) };
-        early.into_iter().for_each(|values| release.inline.add(values, &str::to_owned));
+        if let Some(values) = early {
+            release.inline.add(values, &str::to_owned);
+        }
         let of_chart = Way { start: Start::Chart, path: "values.yaml".to_owned(), ..release.chart.clone() };
-        own.or(early.map(|_| of_chart)).into_iter().for_each(|file| release.file(file, "Kustomize"));
-        late.into_iter().for_each(|values| release.inline.add(values, &str::to_owned));
+        if let Some(file) = own.or(early.map(|_| of_chart)) {
+            release.file(file, "Kustomize");
+        }
+        if let Some(values) = late {
+            release.inline.add(values, &str::to_owned);
+        }
         let more = item.get("additionalValuesFiles").into_iter().flat_map(|entry| entry.value.items());
         more.filter_map(|file| way(Start::Beside, file)).for_each(|file| release.file(file, "Kustomize"));
         release.number = Some(number);

@@ -10,7 +10,7 @@ use crate::compose::helm::{self, values_in};
 use crate::compose::places::Piece;
 use crate::compose::{Remark, Rendering};
 use crate::finding::{Finding, Label};
-use crate::lint::worlds::is_written_twice;
+use crate::lint::worlds::{Worlds, is_written_twice};
 use crate::lint::{Fields, File, locate};
 use crate::source::Span;
 use crate::words::{BY_PATCH, ONE_ACTION, noted};
@@ -300,7 +300,7 @@ impl Carrier<'_> {
                 && repositories.text_of(location).is_some_and(|text| has_it(&text))
         };
         let of_chart = |it: &&Rendering| it.is_chart && it.templates.contains(&own.id);
-        let releases = self.project.worlds.into_iter().flat_map(|worlds| worlds.renderings()).filter(of_chart);
+        let releases = self.project.worlds.into_iter().flat_map(Worlds::renderings).filter(of_chart);
         let mut orders = releases.flat_map(|it| &it.orders).filter_map(|id| self.project.file(*id));
         let order = || orders.find(|it| repositories.text_of(it.source.location()).is_some_and(|text| has_it(&text)));
         Some(&self.project.files().find(is_heir).or_else(order)?.source.path)
