@@ -91,6 +91,8 @@ fn release(root: Node<'_>, item: Node<'_>, written: &str, fill: Fill<'_>) -> Opt
         if values.value() == Value::Mapping {
             release.inline.add(values, fill);
         } else if let Some(file) = way(Start::Beside, values) {
+            // An expression at the beginning has lost its braces, and may well name a file that is there.
+            let is_optional = is_optional && !file.path.starts_with("__");
             release.file(Way { is_optional, ..filled(file, fill) }, "helmfile");
         }
     }
@@ -168,6 +170,14 @@ mod tests {
         assert_eq!((release.chart.start, files.as_slice()), (Start::Beside, &["prod.yaml", "x/default.yaml"][..]));
         let values = serde_json::json!({"a": {"b": 1, "c": 2}, "l": [null, {"x.y": "yes"}]});
         assert_eq!(Json::Object(release.inline.values), values);
+    }
+
+    #[test]
+    fn files_may_be_missing_whose_names_are_known() {
+        let text = "releases:\n- name: web\n  chart: ../web\n  missingFileHandler: Warn\n  values:\n  - own.yaml\n  \
+                    - {{ .Values.stage }}/web.yaml\n";
+        let files = all("helmfile.yaml", text).remove(0).files;
+        assert_eq!(files.iter().map(|file| file.is_optional).collect::<Vec<_>>(), [true, false]);
     }
 
     #[test]
