@@ -1,5 +1,6 @@
 //! One finding for all that is built from a line, which says where it holds.
 
+use std::cell::LazyCell;
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::variants::{self, agreed, differs_in_numbers, is_one};
@@ -138,7 +139,8 @@ impl Project<'_> {
             };
             // What a definition prints is only known where something was found.
             let prints = |world: &&&World| world.rendering.places.pieces().iter().any(|it| it.place.source == id);
-            let printers = || if file.contains("/_") { built.of } else { users.iter().filter(prints).count() };
+            let printers =
+                LazyCell::new(|| if file.contains("/_") { users.len() } else { users.iter().filter(prints).count() });
             if !is_chart
                 && names.len() < built.of
                 && leaves_others_alone(diagnostic.rule, diagnostic.finding.span, users, &names)
@@ -154,8 +156,8 @@ impl Project<'_> {
             } else if is_chart && help.starts_with("delete ") && names.len() < built.of {
                 let others = count(built.of - names.len(), "other rendering");
                 diagnostic.finding.help = Some(noted(help, &format!("only by these values: {others} may need it")));
-            } else if is_chart && is_edit && names.len() < few.min(printers()) {
-                let others = count(printers() - names.len(), "other rendering");
+            } else if is_chart && is_edit && names.len() < few.min(*printers) {
+                let others = count(*printers - names.len(), "other rendering");
                 diagnostic.finding.help =
                     Some(noted(help, &format!("only for these values: {others} may need this line as it is")));
             } else if names.len() < built.of && !is_chart && names.iter().all(|name| lies_in(file, name)) {
