@@ -89,6 +89,8 @@ fn values_that_a_program_works_out_may_unblock_a_budget() {
         ("order.yaml", application(r#"values: "host: {{.name}}.example.com\nreplicas: 3""#)),
         ("helmfile.yaml", helmfile("  values: [web.yaml.gotmpl]\n")),
         ("helmfile.yaml", helmfile("  inherit: [{template: default}]\n")),
+        ("helmfile.yaml", helmfile("  strategicMergePatches: [more.yaml]\n")),
+        ("order.yaml", release("  postRenderers: [{kustomize: {patches: [{patch: 'spec: {replicas: 3}'}]}}]\n")),
         (
             "helmfile.yaml",
             helmfile("  values:\n{{ if .Values.ha }}\n  - replicas: 3\n{{ else }}\n  - replicas: 1\n{{ end }}\n"),
@@ -99,6 +101,18 @@ fn values_that_a_program_works_out_may_unblock_a_budget() {
         write(path, &order);
         assert!(!blocks(&project), "{order}");
     }
+}
+
+#[test]
+fn a_part_of_a_helmfile_names_values_by_its_release() {
+    let Some((project, write)) = chart(1, true) else { return };
+    let part = "templates:\n  app:\n    chart: ../charts/{{`{{ .Release.Name }}`}}\n    \
+                values: ['../settings/{{`{{ .Release.Name }}`}}.yaml']\nreleases: [{name: web, inherit: [{template: app}]}]\n";
+    write("releases/shop.yaml.gotmpl", part);
+    write("settings/web.yaml", "replicas: 3\n");
+    assert!(!blocks(&project));
+    write("settings/web.yaml", "replicas: 1\n");
+    assert!(blocks(&project));
 }
 
 #[test]

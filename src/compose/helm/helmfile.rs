@@ -2,24 +2,30 @@
 
 use std::borrow::Cow;
 
-use serde_json::Map;
+use serde_json::{Map, json};
 
-use super::amended::tells;
+use super::amended::{counts_pods, tells};
 use super::appsets;
-use super::releases::{Fill, Package, Release, Start, Way, blank, filled, str_of, text_of, way};
+use super::releases::{Fill, Package, Release, Start, Way, blank, filled, str_of, way};
 use super::template::{Kind, pieces};
 use crate::compose::Open;
-use crate::yaml::{Node, Value};
+use crate::source::Span;
+use crate::yaml::{Entry, Node, Value};
 
 /// The fields of a release that change what Helm prints.
 const PATCHES: &[&str] = &["jsonPatches", "strategicMergePatches", "transformers"];
 
-/// Whether a file is read by helmfile.
+/// Where projects keep the files that a helmfile names in `helmfiles` or `bases`.
+const FOLDERS: &[&str] = &["helmfile", "helmfile.d", "helmfiles", "releases"];
+
+/// Whether helmfile may read a file: by itself, by `--file`, or as a part of another. Its `releases` tell the rest.
 /// Source: helmfile `docs/index.md`, "Templates" and "Environment".
 pub fn is_helmfile(location: &str) -> bool {
-    let (folder, name) = location.rsplit_once('/').unwrap_or(("", location));
+    let mut path = location.rsplit('/');
+    let (name, folder) = (path.next().unwrap_or(""), path.next().unwrap_or(""));
     let name = name.strip_suffix(".gotmpl").unwrap_or(name);
-    matches!(name, "helmfile.yaml" | "helmfile.yml") || folder.ends_with("helmfile.d")
+    let stem = name.strip_suffix(".yaml").or_else(|| name.strip_suffix(".yml"));
+    stem.is_some_and(|stem| stem.starts_with("helmfile") || FOLDERS.contains(&folder) && !stem.contains("values"))
 }
 
 /// The same text as YAML, with all places: what conditions are about is there in any case, and an expression is a text.
@@ -37,12 +43,22 @@ pub(super) fn as_yaml(text: &str) -> Cow<'_, str> {
                 let is_first = before.ends_with('\n') || before.len() < out.len() && before.ends_with([':', '-']);
                 let rest = text.get(piece.place.end..).unwrap_or("");
                 let is_alone = rest.trim_start_matches([' ', '\r']).chars().next().is_none_or(|next| next == '\n');
-                out += &printed(written, is_first, is_alone);
+                out += &printed(&unquoted(written), is_first, is_alone);
             }
             _ => out += &blank(written),
         }
     }
     Cow::Owned(out)
+}
+
+/// The expression that one in backticks leaves for a second pass, in the same length: ``{{`{{ .Release.Name }}`}}``.
+fn unquoted(written: &str) -> Cow<'_, str> {
+    let inner = written.split('`').nth(1).and_then(|it| it.strip_prefix("{{")?.strip_suffix("}}"));
+    let is_all = written.split('`').step_by(2).map(|it| it.replace(' ', "")).eq(["{{", "}}"]);
+    match inner.filter(|it| is_all && it.is_ascii() && !it.contains('{')) {
+        Some(inner) => Cow::Owned(format!("{{{{ {inner:width$} }}}}", width = written.len() - "{{  }}".len())),
+        None => Cow::Borrowed(written),
+    }
 }
 
 /// An expression as a text of the same length. Where a value begins with it, YAML would take its brackets for a mapping.
@@ -67,9 +83,8 @@ pub(super) fn releases(root: Node<'_>, written: &str, environments: &mut Vec<Str
     environments.extend(named.map(|entry| entry.key.to_owned()));
     let mut found: Vec<Release> = Vec::new();
     for name in environments.iter().map(String::as_str).chain(environments.is_empty().then_some("default")) {
-        let known = Map::from_iter([("Environment".to_owned(), serde_json::json!({ "Name": name }))]);
         let releases = root.get("releases").into_iter().flat_map(|entry| entry.value.items());
-        for release in releases.filter_map(|item| release(root, item, written, &|text| appsets::filled(text, &known))) {
+        for release in releases.filter_map(|item| release(root, item, written, name)) {
             if !found.contains(&release) {
                 found.push(release);
             }
@@ -78,16 +93,26 @@ pub(super) fn releases(root: Node<'_>, written: &str, environments: &mut Vec<Str
     found
 }
 
-fn release(root: Node<'_>, item: Node<'_>, written: &str, fill: Fill<'_>) -> Option<Release> {
-    if item.get("installed").is_some_and(|entry| entry.value.value() == Value::Bool(false)) {
+fn release(root: Node<'_>, item: Node<'_>, written: &str, environment: &str) -> Option<Release> {
+    let (inherited, unknown) = inherited(root, item);
+    let entries: Vec<Entry<'_>> = inherited.into_iter().chain(item.entries()).collect();
+    // Lists are joined, and of all else the release's own wins.
+    let one = |key: &str| entries.iter().rfind(|it| it.key == key).map(|it| it.value);
+    let items = |key: &'static str| entries.iter().filter(move |it| it.key == key).flat_map(|it| it.value.items());
+    if one("installed").is_some_and(|it| it.value() == Value::Bool(false)) {
         return None;
     }
-    let chart = filled(way(Start::Beside, item.get("chart")?.value)?, fill);
-    let mut release = Release::new(fill(str_of(item, "name")?), chart);
-    release.package = package(&release.chart.path, fill(&text_of(item, "version")));
-    let handler = str_of(item, "missingFileHandler").or_else(|| str_of(root, "missingFileHandler"));
+    let mut known = Map::from_iter([("Environment".to_owned(), json!({ "Name": environment }))]);
+    let name = appsets::filled(one("name")?.as_str()?, &known);
+    let namespace = one("namespace").and_then(Node::as_str).map(|it| appsets::filled(it, &known));
+    known.insert("Release".to_owned(), json!({ "Name": name, "Namespace": namespace }));
+    let fill: Fill<'_> = &|text| appsets::filled(text, &known);
+    let mut release = Release::new(name, filled(way(Start::Beside, one("chart")?)?, fill));
+    let version = one("version").map_or("", |it| it.as_str().unwrap_or_else(|| it.text()));
+    release.package = package(&release.chart.path, fill(version));
+    let handler = one("missingFileHandler").and_then(Node::as_str).or_else(|| str_of(root, "missingFileHandler"));
     let is_optional = handler.is_some_and(|it| it != "Error");
-    for values in item.get("values").into_iter().flat_map(|entry| entry.value.items()) {
+    for values in items("values") {
         if values.value() == Value::Mapping {
             release.inline.add(values, fill);
         } else if let Some(file) = way(Start::Beside, values) {
@@ -96,20 +121,21 @@ fn release(root: Node<'_>, item: Node<'_>, written: &str, fill: Fill<'_>) -> Opt
             release.file(Way { is_optional, ..filled(file, fill) }, "helmfile");
         }
     }
-    for file in item.get("secrets").into_iter().flat_map(|entry| entry.value.items()) {
+    for file in items("secrets") {
         release.lacks.push(Open::new(file.span(), "secrets that helmfile decrypts"));
     }
-    let single = ["set", "setString"].into_iter().filter_map(|key| item.get(key)).flat_map(|entry| entry.value.items());
-    single.for_each(|item| release.inline.set(item, fill));
+    items("set").chain(items("setString")).for_each(|item| release.inline.set(item, fill));
     release.note_expressions("helmfile");
-    for entry in item.entries() {
+    if let Some(place) = unknown {
+        release.lack_values(place, "helmfile, for its inherited values");
+    }
+    for entry in &entries {
         let text = written.get(entry.key_span.start as usize..entry.value.span().end as usize).unwrap_or("");
-        if entry.key == "inherit" && entry.value.items().any(|it| may_bring_values(root, it)) {
-            release.lack_values(entry.key_span, "helmfile, for its inherited values");
-        } else if ["setTemplate", "valuesTemplate"].contains(&entry.key) && (tells(text) || text.contains(".yaml")) {
+        if ["setTemplate", "valuesTemplate"].contains(&entry.key) && (tells(text) || text.contains(".yaml")) {
             release.lack_values(entry.key_span, &format!("helmfile, for its `{}`", entry.key));
         } else if PATCHES.contains(&entry.key) && (tells(text) || text.contains(".yaml")) {
             release.amend(entry.key_span, &format!("helmfile, for what its `{}` change", entry.key));
+            release.is_uncounted |= counts_pods(text) || text.contains(".yaml");
         } else if ["values", "set"].contains(&entry.key)
             && conditional(text).any(|it| tells(it) || it.contains(".yaml"))
         {
@@ -126,11 +152,23 @@ fn package(chart: &str, version: String) -> Option<Package> {
     is_registry.then(|| Package { registry: registry.to_owned(), name: name.to_owned(), version })
 }
 
-/// Whether the template that an item of `inherit` names has values, or is written elsewhere.
-fn may_bring_values(root: Node<'_>, item: Node<'_>) -> bool {
-    let template = str_of(item, "template").and_then(|name| root.at(&["templates", name]));
-    template
-        .is_none_or(|it| it.entries().any(|it| ["values", "set", "inherit"].iter().any(|key| it.key.starts_with(key))))
+/// The fields that a release has from the templates of `defaultInherit` and `inherit`, and where it names one that is written
+/// elsewhere, or inherits in turn. The order is that of `helmfile build` 1.5.
+fn inherited<'t>(root: Node<'t>, item: Node<'t>) -> (Vec<Entry<'t>>, Option<Span>) {
+    let list = |node: Node<'t>, key| node.at(&[key]).into_iter().flat_map(Node::items);
+    let for_all = root.at(&["defaultInherit"]).filter(|it| it.as_str().is_some()).into_iter();
+    let is_unnamed = |default: &Node<'_>| !list(item, "inherit").any(|it| str_of(it, "template") == default.as_str());
+    let (mut entries, mut unknown) = (Vec::new(), None);
+    for heir in for_all.chain(list(root, "defaultInherit")).filter(is_unnamed).chain(list(item, "inherit")) {
+        let name = heir.as_str().or_else(|| str_of(heir, "template"));
+        let template = name.and_then(|name| root.at(&["templates", name]));
+        let is_taken = |entry: &Entry<'_>| !list(heir, "except").any(|it| it.as_str() == Some(entry.key));
+        entries.extend(template.into_iter().flat_map(Node::entries).filter(is_taken));
+        if template.is_none_or(|it| it.get("inherit").is_some()) {
+            unknown = Some(heir.span());
+        }
+    }
+    (entries, unknown)
 }
 
 /// What stands between each `if` of a text and the next `end`.
@@ -178,6 +216,26 @@ mod tests {
                     - {{ .Values.stage }}/web.yaml\n";
         let files = all("helmfile.yaml", text).remove(0).files;
         assert_eq!(files.iter().map(|file| file.is_optional).collect::<Vec<_>>(), [true, false]);
+    }
+
+    #[test]
+    fn templates_know_the_release_that_takes_them() {
+        let text = "templates:\n  app: &app\n    chart: ./charts/{{`{{ .Release.Name }}`}}\n    values:\n    \
+                    - {{ `{{ .Release.Namespace }}` }}\n    - env/{{`{{ .Environment.Name }}`}}.yaml\n\
+                    releases:\n- {name: web, namespace: shop, <<: *app}\n\
+                    - {name: db, namespace: data, inherit: [{template: app}], values: [own.yaml]}\n\
+                    - {name: job, inherit: [{template: app, except: [values]}]}\n";
+        let paths = |it: &Release| [&it.chart].into_iter().chain(&it.files).map(|way| way.path.clone()).collect();
+        let all: Vec<Vec<String>> = all("releases/shop.yaml", text).iter().map(paths).collect();
+        assert_eq!(all[0], ["./charts/web", "shop", "env/default.yaml"]);
+        assert_eq!(all[1], ["./charts/db", "data", "env/default.yaml", "own.yaml"]);
+        assert_eq!(all[2], ["./charts/job"]);
+    }
+
+    #[test]
+    fn a_template_of_another_file_may_have_any_values() {
+        let release = all("helmfile-eu.yaml", "releases:\n- {name: web, chart: ./web, inherit: [{template: app}]}\n");
+        assert_eq!(release[0].lacks[0].needs, "helmfile, for its inherited values");
     }
 
     #[test]

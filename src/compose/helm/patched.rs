@@ -53,9 +53,20 @@ pub fn patched_releases(text: &str, read: Read<'_>) -> Vec<((String, String), bo
     };
     let mut found = with_values(text, |root| str_of(root, "kind") == Some("HelmRelease") && !has_chart(root));
     for Patch { text, target, .. } in patches_in(text, read).into_iter().filter(|it| sets_values(&it.text)) {
-        found.extend(target.map_or_else(|| with_values(&text, |_| true), |target| vec![(target, counts_pods(&text))]));
+        match target {
+            Some((kind, name)) => {
+                found.extend(names_of(&name).map(|name| ((kind.clone(), name.to_owned()), counts_pods(&text))));
+            }
+            None => found.extend(with_values(&text, |_| true)),
+        }
     }
     found
+}
+
+/// The names that the `name` of a target stands for, which is a regular expression. An empty one may be any.
+fn names_of(pattern: &str) -> impl Iterator<Item = &str> {
+    let ways = pattern.trim_matches(['^', '$', '(', ')']).split('|');
+    ways.map(|it| if it.contains(['*', '+', '?', '(', ')', '[', '\\']) { "" } else { it })
 }
 
 fn with_values(text: &str, counts: impl Fn(Node<'_>) -> bool) -> Vec<((String, String), bool)> {
@@ -82,5 +93,14 @@ fn word(node: Node<'_>, path: &[&str]) -> String {
 fn each_root(text: &str, mut visit: impl FnMut(Node<'_>)) {
     for range in yaml::documents(text) {
         yaml::parse(SourceId(0), text, range).trees.iter().for_each(|tree| visit(tree.root()));
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    #[test]
+    fn a_target_may_name_several() {
+        let names = ["web", "^(web|api)$", "shop-.*"].map(|it| super::names_of(it).collect::<Vec<_>>());
+        assert_eq!(names, [vec!["web"], vec!["web", "api"], vec![""]]);
     }
 }

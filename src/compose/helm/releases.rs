@@ -118,7 +118,8 @@ pub fn orders_charts(api_version: &str, kind: &str) -> bool {
 pub fn releases(source: SourceId, location: &str, text: &str, repository: &Repository<'_>) -> Vec<Release> {
     let (mut found, mut environments) = (Vec::new(), Vec::new());
     let written = text;
-    let text = if is_helmfile(location) { &helmfile::as_yaml(text) } else { text };
+    let is_helmfile = is_helmfile(location) && text.lines().any(|line| line.starts_with("releases:"));
+    let text = if is_helmfile { &helmfile::as_yaml(text) } else { text };
     for range in yaml::documents(text) {
         for tree in &yaml::parse(source, text, range).trees {
             let root = tree.root();
@@ -128,7 +129,7 @@ pub fn releases(source: SourceId, location: &str, text: &str, repository: &Repos
                 continue;
             }
             match word("kind") {
-                "" if is_helmfile(location) => found.extend(helmfile::releases(root, written, &mut environments)),
+                "" if is_helmfile => found.extend(helmfile::releases(root, written, &mut environments)),
                 kind if !orders_charts(word("apiVersion"), kind) => {}
                 "HelmRelease" => found.extend(of_flux(root)),
                 "ApplicationSet" => found.extend(of_set(root, repository)),
@@ -138,7 +139,7 @@ pub fn releases(source: SourceId, location: &str, text: &str, repository: &Repos
     }
     for Release { chart, lacks, .. } in &mut found {
         if chart.path.contains("{{") {
-            let program = if is_helmfile(location) { "helmfile" } else { "Argo CD" };
+            let program = if is_helmfile { "helmfile" } else { "Argo CD" };
             let needs = format!("{program}, to know which folder `{}` is", chart.path);
             *lacks = vec![Open::new(chart.place, needs)];
         }
@@ -254,6 +255,7 @@ fn of_flux(root: Node<'_>) -> Option<Release> {
     }
     if let Some(renderers) = spec.get("postRenderers").filter(|entry| amended::tells(&entry.value.to_json())) {
         release.amend(renderers.key_span, "Flux, for what its `postRenderers` change");
+        release.is_uncounted |= amended::counts_pods(&renderers.value.to_json());
     }
     Some(release)
 }
@@ -409,7 +411,7 @@ fn name_of(root: Node<'_>) -> String {
 }
 
 /// A field as a text, also where YAML takes it for a number, as it does `version: 1.2`.
-pub(super) fn text_of(node: Node<'_>, key: &str) -> String {
+fn text_of(node: Node<'_>, key: &str) -> String {
     node.at(&[key]).map_or("", |value| value.as_str().unwrap_or_else(|| value.text())).to_owned()
 }
 
@@ -456,6 +458,31 @@ mod tests {
         assert_eq!(release.lacks[0].needs, "the values in the Secret `keys`");
         assert_eq!(&text[release.inline.places[0].start as usize..][..6], "{a: 1}");
         assert_eq!(one("", &text.replace("GitRepository", "HelmRepository")).files[0].start, Start::Chart);
+    }
+
+    #[test]
+    fn flux_may_do_without_its_files() {
+        let text = "apiVersion: helm.toolkit.fluxcd.io/v2\nkind: HelmRelease\nspec:\n  chart:\n    spec:\n      \
+                    {chart: web, sourceRef: {kind: Bucket}, valuesFiles: [a.yaml], ignoreMissingValuesFiles: true}\n";
+        assert!(one("", text).files[0].is_optional);
+        assert!(!one("", &text.replace("true", "false")).files[0].is_optional);
+    }
+
+    #[test]
+    fn a_pattern_for_files_may_bring_any_values() {
+        let text = "apiVersion: argoproj.io/v1alpha1\nkind: Application\n\
+                    spec: {source: {path: web, helm: {valueFiles: ['env/*.yaml']}}}\n";
+        let release = one("", text);
+        assert!(release.files.is_empty() && release.is_uncounted);
+    }
+
+    #[test]
+    fn only_values_that_are_written_out_replace_a_file() {
+        let files = |more| {
+            let text = format!("helmCharts:\n- {{name: web, valuesFile: v.yaml, valuesMerge: replace{more}}}\n");
+            one("kustomization.yaml", &text).files.len()
+        };
+        assert_eq!((files(""), files(", valuesInline: {a: 1}")), (1, 0));
     }
 
     #[test]
