@@ -79,6 +79,12 @@ fn of_service(cluster: &Cluster, service: Of<'_, Service>) -> Option<Finding> {
         ServiceRejection::Letters(written, due) => refused(written.span, &format!("it knows no `{}`", written.value))
             .label("not as the API spells it")
             .help(format!("write `{due}`")),
+        ServiceRejection::OverTcp(written) => {
+            refused(written.span, &format!("`{}` is no `protocol` of a port", written.value))
+                .label("not TCP, UDP or SCTP")
+                .help("write `protocol: TCP`, over which it runs")
+        }
+        ServiceRejection::PortName(name) => misnamed(&format!("the API server refuses {}", service.title()), name),
     };
     Some(finding.about(service.subject()))
 }

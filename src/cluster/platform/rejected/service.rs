@@ -3,6 +3,7 @@
 
 use std::collections::BTreeSet;
 
+use super::is_label;
 use crate::cluster::{Cluster, Of};
 use crate::model::{Body, Object, Service, ServicePort, Spanned};
 use crate::source::Span;
@@ -25,7 +26,14 @@ pub enum ServiceRejection<'c> {
     Headless(&'c str, Span),
     /// A word, such as its type or a protocol, is not in the letters that are due.
     Letters(&'c Spanned<String>, &'static str),
+    /// The `protocol` of a port is one that runs over TCP.
+    OverTcp(&'c Spanned<String>),
+    /// The name of a port has what no name may have.
+    PortName(&'c Spanned<String>),
 }
+
+/// What programs speak over TCP.
+const OVER_TCP: &[&str] = &["grpc", "http", "http2", "https", "tls"];
 
 impl Cluster<'_> {
     /// The first reason for which the API server refuses a Service. A patch mostly has no selector.
@@ -53,9 +61,23 @@ impl Cluster<'_> {
             Some(ServiceRejection::NoNumber(port.place.place()))
         };
         let found = port_names(&body.ports).or_else(|| {
-            letters(body).or_else(|| same_port(&body.ports)).or_else(no_number).or_else(of_type).filter(is_whole)
+            let of_ports = || self.port_words(&body.ports).or_else(|| same_port(&body.ports)).or_else(no_number);
+            letters(body).or_else(of_ports).or_else(of_type).filter(is_whole)
         });
         found.filter(|_| !self.has_kustomization_near(object))
+    }
+
+    fn port_words<'c>(&self, ports: &'c [ServicePort]) -> Option<ServiceRejection<'c>> {
+        let is_over_tcp = |word: &str| OVER_TCP.iter().any(|it| it.eq_ignore_ascii_case(word));
+        // Other words in capitals are for somebody to fill in.
+        let is_no_name = |name: &str| {
+            !name.is_empty() && !is_label(name) && !self.awaits_part(name) && !self.is_name_to_give(name)
+                || is_over_tcp(name) && name.contains(char::is_uppercase)
+        };
+        ports.iter().find_map(|port| {
+            let name = || port.name.set().filter(|it| is_no_name(it)).map(ServiceRejection::PortName);
+            port.protocol.set().filter(|it| is_over_tcp(it)).map(ServiceRejection::OverTcp).or_else(name)
+        })
     }
 
     /// Whether it leaves its type to a Service that is there, as one for `kubectl patch` does.
