@@ -14,7 +14,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         }
         let long = cluster.long_job(workload).filter(|deadline| is_default || fails && grace.seconds < deadline.value);
         let Some(deadline) = long else { continue };
-        let comes_again = cluster.comes_again_soon(workload);
+        let comes_again = cluster.is_caught_up(workload);
         let then = match fails {
             true if comes_again => "its work waits for the next run",
             true => "the job has failed for good",

@@ -34,6 +34,9 @@ const QUEUES: &[&str] = &[
 /// From how many seconds on a job is long: its work is worth more than to begin anew.
 const LONG: i64 = 1800;
 
+/// Words in the names of jobs that remove what is old.
+const TIDYING: &[&str] = &["clean", "cleaner", "cleanup", "gc", "prune", "pruner", "purge", "retention", "vacuum"];
+
 impl WorkloadRef<'_> {
     /// The field that limits how often a job tries again, with its name: the one for each index where only that allows none.
     pub fn retries(&self) -> (&'static str, &Field<i64>) {
@@ -82,10 +85,11 @@ impl Cluster<'_> {
         (workload.is_job() && deadline.value >= LONG && !stays && !workload.gives_up_when_evicted).then_some(deadline)
     }
 
-    /// Whether a CronJob does the same again within a week, as most do that go on where they stopped, or Argo CD makes a Job
-    /// anew with its next sync.
-    pub fn comes_again_soon(&self, workload: WorkloadRef<'_>) -> bool {
-        workload.schedule.known().is_some_and(|schedule| repeats_within_a_week(schedule))
+    /// Whether a later run does what this one has left: that of a CronJob that comes within a week or only tidies up, or the
+    /// one that Argo CD starts with its next sync.
+    pub fn is_caught_up(&self, workload: WorkloadRef<'_>) -> bool {
+        let tidies = || workload.object.name().split('-').any(|word| TIDYING.contains(&word));
+        workload.schedule.known().is_some_and(|schedule| repeats_within_a_week(schedule) || tidies())
             || workload.object.metadata.annotations.get("argocd.argoproj.io/hook").is_some()
     }
 
@@ -115,11 +119,14 @@ fn never_comes(schedule: &str) -> bool {
     matches!(fields.as_slice(), [.., "30" | "31", "2" | "02", "*" | "?"])
 }
 
-/// Whether a schedule has no day of the month and no month: `10 2 * * *`.
+/// Whether a schedule has no month, and no day of the month but for every few: `10 2 * * *`, `0 6 */3 * *`.
 fn repeats_within_a_week(schedule: &str) -> bool {
     let fields: Vec<&str> = schedule.split_whitespace().filter(|field| !field.contains('=')).collect();
     match fields.as_slice() {
-        [_, _, day, month, _] => [day, month].iter().all(|field| matches!(**field, "*" | "?" | "*/1")),
+        [_, _, day, "*" | "?" | "*/1", _] => {
+            matches!(*day, "*" | "?")
+                || day.strip_prefix("*/").and_then(|it| it.parse::<u8>().ok()).is_some_and(|it| it <= 7)
+        }
         [name] => ["@hourly", "@daily", "@midnight", "@weekly"].contains(name),
         _ => false,
     }
@@ -139,10 +146,10 @@ mod tests {
 
     #[test]
     fn schedules_tell_when_a_job_comes_again() {
-        for schedule in ["*/15 * * * *", "10 2 * * *", "0 4 * * SUN", "@daily", "TZ=UTC 0 1 * * *"] {
+        for schedule in ["*/15 * * * *", "10 2 * * *", "0 4 * * SUN", "0 6 */3 * *", "@daily", "TZ=UTC 0 1 * * *"] {
             assert!(repeats_within_a_week(schedule), "{schedule}");
         }
-        for schedule in ["0 1 1 * *", "0 0 1 1 *", "@yearly", ""] {
+        for schedule in ["0 1 1 * *", "0 0 1 1 *", "0 6 */14 * *", "@yearly", ""] {
             assert!(!repeats_within_a_week(schedule), "{schedule}");
         }
     }
