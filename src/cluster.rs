@@ -192,6 +192,8 @@ pub struct Cluster<'o> {
     kustomizations: OnceLock<ByFolder>,
     /// Whether one of them writes labels into selectors.
     labels_selectors: OnceLock<bool>,
+    /// The workloads whose pods are on several nodes for certain.
+    scattered: OnceLock<Vec<u32>>,
     /// Which of the problems are about fields that Kubernetes does not know.
     misspelled: OnceLock<Vec<usize>>,
     owner: Owner,
@@ -368,6 +370,7 @@ impl<'o> Cluster<'o> {
             outdated_folders: OnceLock::new(),
             kustomizations: OnceLock::new(),
             labels_selectors: OnceLock::new(),
+            scattered: OnceLock::new(),
             misspelled: OnceLock::new(),
             purposes,
             dump,

@@ -27,7 +27,7 @@ impl Cluster<'_> {
                 && self.relations.scope.folder(object).is_some_and(|folder| workloads().lacks(folder))
     }
 
-    fn are_neighbours(&self, a: &Object, b: &Object) -> bool {
+    pub(in crate::cluster) fn are_neighbours(&self, a: &Object, b: &Object) -> bool {
         self.distance(a, b) <= Distance::Near && self.share_namespace(a, b)
     }
 

@@ -213,9 +213,8 @@ impl Cluster<'_> {
         };
         // Any node of such a workload would do.
         let scattered = || {
-            let others = self.neighbours_of(workload.object).filter(|it| it.id != workload.id);
-            let is_apart = |it: &WorkloadRef<'_>| self.runs_several(*it) && self.keeps_apart(*it).is_some();
-            others.filter(move |it| it.is_per_node() || is_apart(it)).filter_map(|it| self.template_of(it))
+            let others = self.scattered().filter(|it| it.id != workload.id);
+            others.filter(|it| self.are_neighbours(it.object, workload.object)).filter_map(|it| self.template_of(it))
         };
         let together = |term: &Term| {
             term.topology_key.known().is_some_and(|key| key == HOSTNAME)
@@ -226,6 +225,14 @@ impl Cluster<'_> {
                 })
         };
         self.pin_of(workload).is_some() || template.spec.affinity.with_required.iter().any(together)
+    }
+
+    fn scattered(&self) -> impl Iterator<Item = WorkloadRef<'_>> {
+        let is_so =
+            |it: &WorkloadRef<'_>| it.is_per_node() || self.keeps_apart(*it).is_some() && self.runs_several(*it);
+        let all =
+            || self.all.workloads.iter().filter_map(|&id| self.workload(id)).filter(is_so).map(|it| it.id).collect();
+        self.scattered.get_or_init(all).iter().filter_map(|&id| self.workload(id))
     }
 
     /// Whether its pods run on one node for a reason: they are kept there, or share a volume that one node can mount.
