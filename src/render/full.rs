@@ -97,7 +97,7 @@ pub(super) fn write_diagnostic(
     if let Some(options) = finding.fix.as_ref().and_then(options) {
         write_note(Ink::Good, "fix", options, style, out)?;
     }
-    if let Some(why) = finding.by_hand {
+    if let Some(why) = finding.by_hand.filter(|why| finding.help.as_ref().is_none_or(|help| !help.contains(why))) {
         write_note(Ink::Faint, "fix", &format!("by hand: {why}"), style, out)?;
     }
     writeln!(out, "  {} {}", style.paint(Ink::Faint, "see:"), diagnostic.rule.explained_by())
