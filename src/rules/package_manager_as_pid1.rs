@@ -42,8 +42,16 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         let may_pass = cluster.may_pass_signal_on(container, manager);
         let unless = match manager {
             "yarn" => "; Yarn 4 passes the signal on, but not through a `yarnPath`",
-            "pnpm" if may_pass => "; on Alpine, pnpm 9 and 10 pass the signal on to a script that is a single command",
-            _ if may_pass => "; on Alpine, npm 10.8 and later pass the signal on to a script that is a single command",
+            "pnpm" if may_pass => {
+                "; pnpm 11.29 and later pass the signal on, and in this image 9 and 10 do to a script that is a single command"
+            }
+            "pnpm" => "; pnpm 11.29 and later pass the signal on",
+            _ if may_pass => {
+                "; in this image, npm 10.8 and later pass the signal on to a script that is a single command"
+            }
+            "npm" if !how.contains("NAME") && !runs_node(&process.entry.command) => {
+                "; with npm 10.9 or later, `exec` in front of the script's last command does it, too"
+            }
             _ => "",
         };
         let work = if container.ports.is_empty() && !cluster.is_exposed(container) { "work" } else { "requests" };

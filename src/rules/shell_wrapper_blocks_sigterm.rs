@@ -55,7 +55,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
             .label(format!("`{shell}` may stay in front of `{program}`"))
             .severity(Severity::Info),
         };
-        let advice = advice(&process, blocked);
+        let advice = for_own_signal(&process, advice(&process, blocked));
         let is_mild = cluster.serves_behind_shell(&process, blocked) || blocked == Blocked::BetweenRuns;
         let finding = if is_mild { finding.severity(Severity::Info) } else { finding };
         let (finding, advice) = match process.starter {
@@ -104,6 +104,13 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
     }
 }
 
+/// A `trap` has to name the signal that comes, and a server such as nginx has to get that one to finish its requests.
+fn for_own_signal(process: &Process<'_>, advice: String) -> String {
+    let Some(signal) = process.own_signal() else { return advice };
+    let advice = advice.replace(" TERM`", &format!(" {signal}`")).replace("pass SIGTERM", &format!("pass SIG{signal}"));
+    if process.is_abrupt() { advice.replace("'kill $!", &format!("'kill -{signal} $!")) } else { advice }
+}
+
 /// How the program gets the signal, and the script still does all that it did.
 fn advice(process: &Process<'_>, blocked: Blocked) -> String {
     const BETWEEN: &str = "begin the script with `trap exit TERM` and write `& wait` behind its `sleep`";
@@ -114,6 +121,10 @@ fn advice(process: &Process<'_>, blocked: Blocked) -> String {
     }
     if process.waits_for_display() {
         return "start `Xvfb` with `&`, and then the program by `exec`: as process 1, `xvfb-run` never starts it"
+            .to_owned();
+    }
+    if process.runs_package_script() {
+        return "start the command behind the script's name in `package.json` by `exec`: `node --run` passes no signal on"
             .to_owned();
     }
     let (entry, call) = (process.entry, process.short_call());
@@ -159,6 +170,9 @@ fn advice(process: &Process<'_>, blocked: Blocked) -> String {
                 .and_then(|at| kill.get(at..))
                 .unwrap_or_default();
             format!("let the `trap` wait as well: `{kill}; wait{told}`")
+        }
+        _ if process.has_job_before_loop() => {
+            "start the loop with `&`, and then the program that is in the background now by `exec`; if there are several, let a `trap` pass SIGTERM on to them, and `wait` for their end".to_owned()
         }
         _ if blocked == Blocked::BetweenChores => format!("{BETWEEN}, or make it a CronJob"),
         // `$!` is the last program of a pipeline.

@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 
 use super::beside::{Repository, is_called_after, is_dockerfile, is_foreign, is_private};
 use super::process::BARE;
+use super::shells::has_dash;
 use crate::cluster::{Cluster, ContainerRef, Image, Purpose};
 use crate::hook::{self, Call, Dockerfile};
 use crate::model::{Body, Container, Object};
@@ -29,45 +30,13 @@ const COMMITS: &[&str] = &["SHA", "COMMIT", "REVISION", "BUILD"];
 /// Folders of what comes from elsewhere.
 const VENDORED: &[&str] = &["vendor", "third_party", "third-party"];
 
-/// Official images with Debian or Ubuntu, unless their tag names something else.
-const OF_DEBIAN: &[&str] = &["debian", "ubuntu", "eclipse-temurin", "golang", "nginx", "node", "python", "ruby"];
-/// What their tags name then, or releases with another dash than those of today.
-const OTHER_SYSTEMS: &[&str] = &[
-    "alpine",
-    "windows",
-    "nanoserver",
-    "ubi",
-    "jessie",
-    "stretch",
-    "buster",
-    "bullseye",
-    "trusty",
-    "xenial",
-    "bionic",
-    "focal",
-    "jammy",
-    "14.04",
-    "16.04",
-    "18.04",
-    "20.04",
-    "22.04",
-    "$",
-];
-
 impl Cluster<'_> {
     /// What the image of a container starts, if it is certain which Dockerfile of the repository it is built from.
     pub(super) fn own_image(&self, container: ContainerRef<'_>) -> Option<OwnImage> {
         let (path, recipe) = self.own_recipe(container)?;
         let base = Image::parse(&recipe.base);
         let (line, words) = start(&recipe, &base)?;
-        Some(OwnImage { path, line, words, has_dash: has_dash(&base) })
-    }
-
-    /// Whether the image of a container has dash for its `sh`, by its name or by the base in its Dockerfile.
-    pub(super) fn is_of_debian(&self, container: ContainerRef<'_>) -> bool {
-        let by_recipe = || self.recipe_with_base(container).is_some_and(|(_, it)| has_dash(&Image::parse(&it.base)));
-        container.image().is_some_and(|image| has_dash(&Image::parse(image)))
-            || by_recipe() && !self.recipe_has(container, &["bash /bin/sh", "dpkg-reconfigure dash"])
+        Some(OwnImage { path, line, words, has_dash: has_dash(&base) && !self.sh_gives_way(container) })
     }
 
     /// Whether the Dockerfile that the image of a container is built from has one of some words.
@@ -75,7 +44,8 @@ impl Cluster<'_> {
         self.recipe_text(container).is_some_and(|(_, text)| words.iter().any(|word| text.contains(word)))
     }
 
-    fn recipe_text(&self, container: ContainerRef<'_>) -> Option<(String, String)> {
+    /// That Dockerfile's path and text.
+    pub(super) fn recipe_text(&self, container: ContainerRef<'_>) -> Option<(String, String)> {
         let image = Image::parse(container.container.image_or_pattern()?);
         let repository = self.repository(container)?;
         let path = self.recipe_of(&image, &repository)?;
@@ -302,11 +272,6 @@ pub(super) fn start(recipe: &Dockerfile, base: &Image<'_>) -> Option<(u32, Vec<S
         }
         None => None,
     }
-}
-
-pub(super) fn has_dash(base: &Image<'_>) -> bool {
-    let tag = base.tag.unwrap_or("");
-    OF_DEBIAN.iter().any(|name| base.is_official(name)) && !OTHER_SYSTEMS.iter().any(|part| tag.contains(part))
 }
 
 #[cfg(test)]

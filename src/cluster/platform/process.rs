@@ -3,9 +3,9 @@
 use std::cell::LazyCell;
 
 use super::beside::OwnScript;
-use super::data::{OFFICIAL, PACKAGE_MANAGERS, holds};
+use super::data::{OFFICIAL, holds};
 use super::mounted::file_at;
-use super::own_image::has_dash;
+use super::shells::has_dash;
 use super::starter::Starter;
 use super::stores::is_within;
 use super::workers::starts_fetcher;
@@ -15,24 +15,8 @@ use crate::model::{Container, EnvVar, Field, Spanned};
 use crate::repair::Repair;
 use crate::source::Span;
 
-/// What package managers do that ends by itself.
-const CHORES: &[&str] =
-    &["install", "i", "ci", "add", "build", "config", "set", "cache", "audit", "test", "version", "--version"];
-
 /// How many scripts that run one another are followed.
 const DEEPEST: usize = 3;
-
-/// What stands between a package manager and the script or program that it is told to run.
-const RUNNERS: &[&str] = &["run", "run-script", "exec", "dlx", "x"];
-/// What does so together with the next word.
-const WITH_VALUE: &[&str] =
-    &["-w", "--workspace", "workspace", "--filter", "-F", "--prefix", "-C", "--dir", "--cwd", "-p", "--package"];
-
-/// Options of uWSGI that read settings from a file, which are also the endings of such files.
-const UWSGI_FILES: &[&str] =
-    &["ini", "ini-paste", "paste", "yaml", "yml", "y", "xml", "x", "json", "j", "emperor", "config", "include", "lua"];
-/// Options of uWSGI by which SIGTERM ends it.
-const UWSGI_ENDS: &[&str] = &["die-on-term", "exit-on-reload"];
 
 /// What a container starts.
 pub struct Process<'c> {
@@ -237,17 +221,16 @@ impl Cluster<'_> {
         {
             return None;
         }
+        if process.traps_own_signal() {
+            return None;
+        }
         if entry.handles_signals {
             return entry.in_passing.is_some().then_some(Blocked::InPassing);
         }
         // Behind an init the shell is told, and ends without its program, and the container with it.
         let tells_all = |variable: &EnvVar| variable.name == "TINI_KILL_PROCESS_GROUP";
         let has_init = entry.init.is_some() && !process.container.env.iter().any(tells_all);
-        let lacks_dash = || {
-            process.container.image().is_some_and(|image| has_busybox(image) || is_of_red_hat(image))
-                || process.fails_with_dash()
-                || self.own_recipe(process.container).is_some_and(|(_, recipe)| has_busybox(&recipe.base))
-        };
+        let lacks_dash = || self.sh_gives_way(process.container) || process.fails_with_dash();
         match if has_init { entry.child } else { entry.pid1 } {
             Pid1::Shell if process.does_chores() && !serves => (!has_init).then_some(Blocked::BetweenChores),
             Pid1::Shell if entry.frame == Frame::Loop && !serves => Some(Blocked::BetweenRuns),
@@ -278,28 +261,6 @@ impl Cluster<'_> {
         let serves = |it| self.blocks_stop_signal(&it).is_some_and(|blocked| self.serves_behind_shell(&it, blocked));
         self.process_of(container).is_some_and(serves)
             && self.grace_of(container.workload).is_some_and(|grace| grace.seconds >= enough)
-    }
-
-    /// The package manager that a container runs its program through, if the stop signal goes to it.
-    ///
-    /// npm starts the program through a shell and does not pass the signal on to it.
-    /// Source: npm/run-script pull requests 142 and 188, npm/rfcs issue 829; tried with npm 11.19.1.
-    pub fn package_manager<'p>(&self, process: &'p Process<'_>) -> Option<&'p str> {
-        let (first, rest) = process.entry.command.split_first()?;
-        let name = first.rsplit('/').next().filter(|name| holds(&PACKAGE_MANAGERS, name))?;
-        let told =
-            process.entry.handles_signals || process.entry.pid1 == Pid1::Init || self.hook_may_stop(process.container);
-        let is_behind_init = || process.starter.is_none() && self.may_start_by_dumb_init(process.container);
-        (!told && !is_chore(name, rest) && !is_behind_init()).then_some(name)
-    }
-
-    /// Whether a package manager may reach its program all the same: it signals the shell of the script, and busybox's has
-    /// given way to a single command.
-    /// Source: tried with npm 10.8.2 and 11.19.1, pnpm 9.15 and 10.34, and busybox 1.35.
-    pub fn may_pass_signal_on(&self, container: ContainerRef<'_>, manager: &str) -> bool {
-        ["npm", "npx", "pnpm"].contains(&manager)
-            && (container.image().is_some_and(has_busybox)
-                || self.own_recipe(container).is_some_and(|(_, recipe)| has_busybox(&recipe.base)))
     }
 
     /// Whether a shell decides what becomes of the stop signal: it keeps it from the program, or lets it quit in a `trap`.
@@ -343,69 +304,13 @@ impl Cluster<'_> {
             && self.process_of(container).is_some_and(|process| process.does_chores() || has_script(&process))
     }
 
-    /// Whether a container runs uWSGI with settings that are all in sight, none of which makes it end on SIGTERM.
-    /// Without them, SIGTERM makes it start its workers anew.
-    /// Source: uwsgi-docs, Management, signals for controlling uWSGI; Options, `die-on-term`.
-    pub fn reloads_on_stop(&self, process: &Process<'_>) -> bool {
-        let container = process.container;
-        let entry = process.entry;
-        let Some((first, rest)) = entry.command.split_first() else { return false };
-        let name = first.rsplit('/').next().unwrap_or(first);
-        let is_told_by = |option: &str| UWSGI_FILES.contains(&option) || UWSGI_ENDS.contains(&option);
-        let elsewhere = |word: &String| {
-            let option = word.trim_start_matches('-');
-            let option = option.split_once('=').map_or(option, |(option, _)| option);
-            is_told_by(option)
-                || option == "master-fifo" && self.hook_words(container).iter().any(|word| word.contains('>'))
-                || word.contains("unix_signal:15")
-                // `$OPTIONS` may hold any, `:$PORT` none.
-                || option.starts_with('$')
-                || word.contains('@')
-                || UWSGI_FILES.iter().any(|kind| word.strip_suffix(kind).is_some_and(|rest| rest.ends_with('.')))
-        };
-        // uWSGI takes each of its options from a variable as well.
-        let by_environment = container.env_from
-            || container.env.iter().any(|entry| {
-                let option = entry.name.strip_prefix("UWSGI_").map(|name| name.to_ascii_lowercase().replace('_', "-"));
-                let told = entry.value.as_ref().is_some_and(|value| value.contains("unix_signal:15"));
-                option.is_some_and(|option| told || is_told_by(&option))
-            });
-        let other_signal = container.lifecycle.as_ref().is_some_and(|lifecycle| !lifecycle.stop_signal.is_absent());
-        let told = entry.handles_signals || entry.pid1 == Pid1::Shell || self.hook_may_stop(container);
-        matches!(name, "uwsgi" | "uwsgi-core" | "uwsgi_python3" | "uwsgi_python")
-            && !rest.is_empty()
-            && !rest.iter().any(elsewhere)
-            && !by_environment
-            && !other_signal
-            && !told
-            && !self.recipe_has(container, &["STOPSIGNAL", "UWSGI_DIE_ON_TERM", "UWSGI_INI"])
-    }
-
     /// Whether a container's hook stops the program, or does something that is not understood.
-    fn hook_may_stop(&self, container: ContainerRef<'_>) -> bool {
+    pub(super) fn hook_may_stop(&self, container: ContainerRef<'_>) -> bool {
         match self.hook_of(container) {
             Some(hook) => hook.ineffective.is_none() && (hook.stops.is_some() || hook.opaque),
             None => self.has_hook(container),
         }
     }
-}
-
-/// Whether a package manager is told to do something that ends by itself: `npm ci`, `yarn run build`, `npx next build`.
-fn is_chore(manager: &str, arguments: &[String]) -> bool {
-    let mut words = arguments.iter().map(String::as_str);
-    while let Some(word) = words.next() {
-        if CHORES.contains(&word) {
-            return true;
-        }
-        // To pnpm, `-w` is the whole workspace.
-        if WITH_VALUE.contains(&word) && (manager, word) != ("pnpm", "-w") {
-            words.next();
-        } else if !word.starts_with('-') && !RUNNERS.contains(&word) {
-            // What a file server is told is a folder: `npx serve build`.
-            return !word.contains("serve") && words.next().is_some_and(|next| CHORES.contains(&next));
-        }
-    }
-    false
 }
 
 /// What a container starts, if all of it is known.
@@ -454,19 +359,4 @@ fn has_no_handler(command: &[String]) -> bool {
     let [program, flag, module, ..] = command else { return false };
     let name = program.rsplit('/').next().unwrap_or(program);
     name.starts_with("python") && flag == "-m" && module == "http.server"
-}
-
-/// Whether the `sh` of an image is busybox's.
-fn has_busybox(image: &str) -> bool {
-    let image = Image::parse(image);
-    ["alpine", "busybox"].iter().any(|name| image.name == *name || image.tag.is_some_and(|tag| tag.contains(name)))
-        || image.repository.ends_with("alpine/socat")
-        || ["eclipse-mosquitto", "netshoot"].contains(&image.name)
-}
-
-/// Whether an image is one of Red Hat's, whose `sh` is bash, or built upon one as Confluent's are from version 6 on.
-/// Source: confluentinc/common-docker `base/Dockerfile.ubi8`.
-fn is_of_red_hat(image: &str) -> bool {
-    ["registry.access.redhat.com/", "registry.redhat.io/"].iter().any(|registry| image.starts_with(registry))
-        || image.contains("confluentinc/cp-") && Image::parse(image).version().first().is_none_or(|major| *major >= 6)
 }

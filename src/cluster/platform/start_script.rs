@@ -129,6 +129,26 @@ impl Process<'_> {
         !self.is_in_background() && self.scripts().any(|script| with_jobs_marked(script).contains('&'))
     }
 
+    /// Whether its script does so in front of its first loop.
+    pub fn has_job_before_loop(&self) -> bool {
+        let has_one = |script: &str| {
+            let start = ["while ", "until "].iter().filter_map(|word| script.find(word)).min();
+            start.and_then(|at| script.get(..at)).is_some_and(|before| with_jobs_marked(before).contains('&'))
+        };
+        self.entry.frame == Frame::Loop && self.scripts().any(has_one)
+    }
+
+    /// The signal by which its image is stopped, as `trap` calls it, if that is known to be another one than SIGTERM.
+    pub fn own_signal(&self) -> Option<&'static str> {
+        self.container.parsed_image()?.stop_signal()?.strip_prefix("SIG").filter(|name| *name != "TERM")
+    }
+
+    /// Whether its script has a `trap` for that one.
+    pub(super) fn traps_own_signal(&self) -> bool {
+        let mut words = self.script_words().skip_while(|word| *word != "trap");
+        self.own_signal().is_some_and(|name| words.any(|word| word.strip_prefix("SIG").unwrap_or(word) == name))
+    }
+
     /// Whether it stands behind `&&`.
     pub fn is_in_chain(&self) -> bool {
         let Some(program) = self.entry.command.first() else { return false };

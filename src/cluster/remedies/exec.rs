@@ -77,11 +77,20 @@ impl Process<'_> {
 
     /// Whether it is a server that ends its open requests on SIGTERM, and nothing says that it gets another signal.
     pub fn cuts_requests(&self) -> bool {
-        let container = self.container.container;
-        let has_own_signal = container.lifecycle.as_ref().is_some_and(|it| !it.stop_signal.is_absent())
-            || container.parsed_image().and_then(|image| image.stop_signal()).is_some_and(|it| it != "SIGTERM");
-        let mut programs = self.entry.command.iter().take(3).filter_map(|word| word.rsplit('/').next());
-        !has_own_signal && programs.any(|program| holds(&ABRUPT, program))
+        let is_written = self.container.lifecycle.as_ref().is_some_and(|it| !it.stop_signal.is_absent());
+        !is_written && self.own_signal().is_none() && self.is_abrupt()
+    }
+
+    /// Whether it is such a server, also behind `uv run` and the like, whatever signal it gets.
+    pub fn is_abrupt(&self) -> bool {
+        let words = self.entry.command.iter().filter(|word| !word.starts_with('-'));
+        let most = if self.entry.command.get(1).is_some_and(|it| it == "run") { 6 } else { 3 };
+        words.take(most).filter_map(|word| word.rsplit('/').next()).any(|program| holds(&ABRUPT, program))
+    }
+
+    /// Whether Node runs a script of `package.json`, to which it passes no signal on. Source: tried with Node 26.15.
+    pub fn runs_package_script(&self) -> bool {
+        matches!(&*self.entry.command, [node, option, ..] if node == "node" && option == "--run")
     }
 
     /// The shell's script with `exec` before its last command, where that is simple.
@@ -94,6 +103,7 @@ impl Process<'_> {
             || self.waits_for_display()
             || self.may_be_function()
             || self.cuts_requests()
+            || self.runs_package_script()
             // As process 1 it starts itself again by the word that it was called with, and looks for that in no `PATH`.
             || program == "supercronic"
             || BUILTINS.contains(&program.as_str())

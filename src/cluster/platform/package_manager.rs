@@ -1,0 +1,98 @@
+//! Whether the stop signal gets through npm, yarn or pnpm to the program.
+//!
+//! They run a script in a shell, and signal that shell at most.
+//! Source: npm/run-script pull requests 142 and 188, npm/rfcs issue 829; tried as process 1 with npm 10.8 to 11.21, pnpm 9.15 to
+//! 12.32 and Yarn 1.22 and 4.19, with dash, bash and busybox.
+
+use serde_json::Value as Json;
+
+use super::data::{PACKAGE_MANAGERS, holds, version};
+use super::process::Process;
+use crate::cluster::{Cluster, ContainerRef};
+use crate::hook::Pid1;
+
+/// What package managers do that ends by itself.
+const CHORES: &[&str] =
+    &["install", "i", "ci", "add", "build", "config", "set", "cache", "audit", "test", "version", "--version"];
+
+/// What stands between a package manager and the script or program that it is told to run.
+const RUNNERS: &[&str] = &["run", "run-script", "exec", "dlx", "x"];
+/// What does so together with the next word.
+const WITH_VALUE: &[&str] =
+    &["-w", "--workspace", "workspace", "--filter", "-F", "--prefix", "-C", "--dir", "--cwd", "-p", "--package"];
+
+impl Cluster<'_> {
+    /// The package manager that a container runs its program through, if the stop signal goes to it and no further.
+    pub fn package_manager<'p>(&self, process: &'p Process<'_>) -> Option<&'p str> {
+        let (first, rest) = process.entry.command.split_first()?;
+        let name = first.rsplit('/').next().filter(|name| holds(&PACKAGE_MANAGERS, name))?;
+        let told =
+            process.entry.handles_signals || process.entry.pid1 == Pid1::Init || self.hook_may_stop(process.container);
+        let is_behind_init = || process.starter.is_none() && self.may_start_by_dumb_init(process.container);
+        (!told && !is_chore(name, rest) && !is_behind_init() && !self.passes_signal_on(process.container, name, rest))
+            .then_some(name)
+    }
+
+    /// Whether a package manager may reach its program all the same, as the shell has given way to a single command.
+    pub fn may_pass_signal_on(&self, container: ContainerRef<'_>, manager: &str) -> bool {
+        ["npm", "npx", "pnpm"].contains(&manager) && self.sh_gives_way(container)
+    }
+
+    /// Whether it does so for certain: it needs no shell, or `package.json` has such a version or such a script.
+    fn passes_signal_on(&self, container: ContainerRef<'_>, manager: &str, arguments: &[String]) -> bool {
+        if manager == "pnpm" && arguments.first().is_some_and(|it| it == "exec") {
+            return true;
+        }
+        let Some(packages) = self.packages_of(container) else { return false };
+        let is_new = packages.iter().any(|Package { json, has_yarn_path }| {
+            match json.get("packageManager").and_then(Json::as_str).and_then(|it| it.split_once('@')) {
+                Some((name @ "pnpm", number)) => name == manager && version(number) >= version("11.29"),
+                Some((name @ "yarn", number)) => name == manager && version(number) >= version("4") && !has_yarn_path,
+                _ => false,
+            }
+        });
+        let script = || {
+            let name = arguments.iter().find(|it| !["run", "run-script"].contains(&it.as_str()))?;
+            packages.first()?.json.get("scripts")?.get(name)?.as_str()
+        };
+        // Yarn 1 ends at once, whoever it has told.
+        is_new || manager != "yarn" && script().is_some_and(|it| it.split_whitespace().any(|word| word == "exec"))
+    }
+
+    /// The packages that the Dockerfile of a container's image is in, from the inside.
+    fn packages_of(&self, container: ContainerRef<'_>) -> Option<Vec<Package>> {
+        let ((recipe, _), repository) = (self.recipe_text(container)?, self.repository(container)?);
+        let folders = recipe.rmatch_indices('/').filter_map(|(at, _)| recipe.get(..=at)).chain([""]);
+        let package = |folder: &str| {
+            let read = |name: &str| self.read(&repository, &format!("{folder}{name}"));
+            let json = serde_json::from_str(&read("package.json")?).ok()?;
+            Some(Package { json, has_yarn_path: read(".yarnrc.yml").is_some_and(|it| it.contains("yarnPath")) })
+        };
+        Some(folders.filter_map(package).collect())
+    }
+}
+
+/// A folder with a `package.json`.
+struct Package {
+    json: Json,
+    /// Whether Yarn hands over to a copy of itself there, which hears nothing.
+    has_yarn_path: bool,
+}
+
+/// Whether a package manager is told to do something that ends by itself: `npm ci`, `yarn run build`, `npx next build`.
+fn is_chore(manager: &str, arguments: &[String]) -> bool {
+    let mut words = arguments.iter().map(String::as_str);
+    while let Some(word) = words.next() {
+        if CHORES.contains(&word) {
+            return true;
+        }
+        // To pnpm, `-w` is the whole workspace.
+        if WITH_VALUE.contains(&word) && (manager, word) != ("pnpm", "-w") {
+            words.next();
+        } else if !word.starts_with('-') && !RUNNERS.contains(&word) {
+            // What a file server is told is a folder: `npx serve build`.
+            return !word.contains("serve") && words.next().is_some_and(|next| CHORES.contains(&next));
+        }
+    }
+    false
+}
