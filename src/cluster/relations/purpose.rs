@@ -190,7 +190,7 @@ fn trial_or_lesson(name: &str) -> Purpose {
         || parts.any(|part| ["demo", "demos", "tutorial", "workshop"].contains(&part))
     {
         Purpose::Lesson
-    } else if OF_TRIALS.contains(&name)
+    } else if OF_TRIALS.contains(&name.trim_end_matches(char::is_numeric))
         || HOME_LABS.contains(&name)
         || is_environment(name)
         || name.starts_with("test-")
@@ -324,6 +324,7 @@ mod tests {
     fn folders_tell_what_manifests_are_for() {
         for (path, purpose) in [
             ("deploy/web.yaml", Purpose::Use),
+            ("deploy/develop2/web.yaml", Purpose::Trial),
             ("web.yaml", Purpose::Use),
             ("apps/template/web.yaml", Purpose::Aside),
             ("deploy/template/web.yaml", Purpose::Use),
