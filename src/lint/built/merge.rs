@@ -149,8 +149,8 @@ impl Project<'_> {
             } else if !is_chart && names.len() < built.of && (advised == built.of || are_all_on_top(users, &names)) {
                 // Wherever it is changed, they get the change, or are told the same. But they may have made one of their own.
                 diagnostic.finding.repair = None;
-            } else if is_chart && ADDING.contains(&diagnostic.rule.id) && names.len() < built.of {
-                let others = count(built.of - names.len(), "other rendering");
+            } else if is_chart && ADDING.contains(&diagnostic.rule.id) && names.len() < built.of.min(*printers) {
+                let others = count(built.of.min(*printers) - names.len(), "other rendering");
                 diagnostic.finding.help =
                     Some(noted(help, &format!("only for these values: it may not suit {others}")));
             } else if is_chart && help.starts_with("delete ") && names.len() < built.of {
