@@ -60,3 +60,5 @@
 - {image: "ghcr.io/spiffe/oidc-discovery-provider", since: "1.6", source: "https://github.com/spiffe/spire/blob/main/Dockerfile"}
 - {image: "ghcr.io/spiffe/spire-agent", since: "1.6", source: "https://github.com/spiffe/spire/blob/main/Dockerfile"}
 - {image: "ghcr.io/spiffe/spire-server", since: "1.6", source: "https://github.com/spiffe/spire/blob/main/Dockerfile"}
+- {image: "*/defaultbackend", source: "https://github.com/kubernetes/ingress-gce/blob/master/Dockerfile.404-server"}
+- {image: "*/defaultbackend-amd64", source: "https://github.com/kubernetes/ingress-gce/blob/master/Dockerfile.404-server"}

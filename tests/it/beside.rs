@@ -733,6 +733,48 @@ fn arguments_may_go_to_the_init_of_a_dockerfile() {
 }
 
 #[test]
+fn a_package_may_pass_the_signal_on() {
+    let is_told = |command: &str, files: &[(&str, &str)]| {
+        let own = format!("          image: example/tide:3f2c1ab\n          command: [{command}]");
+        let told = told(&[&[("Dockerfile", "FROM node:26\nCOPY . .\n")], files].concat(), &own);
+        told.iter().any(|it| it.starts_with("package-manager-as-pid1"))
+    };
+    for (command, package, is_found) in [
+        ("npm, start", r#"{"scripts": {"start": "node server.js"}}"#, true),
+        ("npm, run, start", r#"{"scripts": {"start": "exec node server.js"}}"#, false),
+        ("yarn, start", r#"{"scripts": {"start": "exec node server.js"}}"#, true),
+        ("pnpm, start", r#"{"packageManager": "pnpm@10.34.1"}"#, true),
+        ("pnpm, start", r#"{"packageManager": "pnpm@12.0.0+sha512.4e"}"#, false),
+        ("npm, start", r#"{"packageManager": "pnpm@12.0.0"}"#, true),
+        ("yarn, start", r#"{"packageManager": "yarn@4.19.0"}"#, false),
+    ] {
+        assert_eq!(is_told(command, &[("package.json", package)]), is_found, "{command}: {package}");
+    }
+    let handed_over = [("package.json", r#"{"packageManager": "yarn@4.19.0"}"#), (".yarnrc.yml", "yarnPath: y.cjs\n")];
+    assert!(is_told("yarn, start", &handed_over));
+}
+
+#[test]
+fn a_dockerfile_may_make_bash_its_shell() {
+    for (link, blocks) in [("", true), ("RUN ln -sf /bin/bash /bin/sh\n", false)] {
+        let recipe = format!("FROM python:3.14\nCOPY . .\n{link}CMD gunicorn tide:app\n");
+        assert_eq!(is_blocked(&told(&[("Dockerfile", &recipe)], "          image: example/tide:3f2c1ab")), blocks);
+    }
+}
+
+#[test]
+fn a_budget_for_an_old_cluster_has_no_new_field() {
+    let web = deployment("          image: registry.tide.net/tide:1");
+    for (version, has_it) in [("v1", true), ("v1beta1", false)] {
+        let route = format!("apiVersion: networking.k8s.io/{version}\nkind: Ingress\nmetadata: {{name: tide}}\n");
+        let folder = project(&[("k8s/web.yaml", &web), ("k8s/service.yaml", SERVICE), ("k8s/route.yaml", &route)]);
+        let diff = run(&folder, &["--diff", "--unsafe-fixes", "--select", "missing-pdb"]).1;
+        assert!(diff.contains("+kind: PodDisruptionBudget"), "{diff}");
+        assert_eq!(diff.contains("unhealthyPodEvictionPolicy"), has_it, "{diff}");
+    }
+}
+
+#[test]
 fn no_fix_meets_what_only_another_program_applies() {
     let web = deployment("          image: registry.tide.net/tide:1");
     let patches = "kustomize:\n  patches:\n  - target: {kind: Deployment, name: tide}\n    patch: lifecycle\n";

@@ -8,7 +8,7 @@ use crate::cluster::platform::flagger::PRIMARY;
 use crate::cluster::platform::pin::Tie;
 use crate::cluster::relations::release::lasting;
 use crate::cluster::relations::select::{Match, matches};
-use crate::cluster::{Cluster, Distance, Feature, Limit, Of, WorkloadRef, budget};
+use crate::cluster::{Cluster, Distance, Feature, Limit, Of, TooOld, WorkloadRef, budget};
 use crate::model::{Amount, Budget, Object, Selector, SpreadConstraint, WorkloadKind};
 use crate::repair::{Repair, Value};
 
@@ -182,7 +182,8 @@ impl Cluster<'_> {
             share => share.to_string().into(),
         };
         let mut spec = vec![("maxUnavailable", amount)];
-        if self.has(Feature::UnhealthyPodEvictionPolicy) && !self.may_vote(workload) {
+        let may_be_old = || self.too_old_for(workload.object) == Some(TooOld::Kubernetes);
+        if self.has(Feature::UnhealthyPodEvictionPolicy) && !self.may_vote(workload) && !may_be_old() {
             spec.push(("unhealthyPodEvictionPolicy", "AlwaysAllow".into()));
         }
         spec.push(("selector", Value::map([("matchLabels", labels)])));
