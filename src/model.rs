@@ -57,7 +57,7 @@ pub use quantity::thousandths;
 pub use quota::{LimitRange, Quota};
 pub use read::{Problem, ProblemKind, read_item, read_kustomization, read_object};
 pub(crate) use scaling::scales_pods;
-pub use scaling::{Autoscaler, AutoscalerKind, Budget, TargetRef, Trigger, VerticalAutoscaler};
+pub use scaling::{Autoscaler, AutoscalerKind, Budget, Flagger, TargetRef, Trigger, VerticalAutoscaler};
 pub use selector::{Expression, Operator, Selector};
 pub use served::{ApiVersion, Gone, NEWER, Served, gone_with, served, served_in};
 pub use service::{
@@ -229,8 +229,8 @@ pub enum Body {
     ApiService(Box<ApiService>),
     /// A `Cluster` of CloudNativePG.
     Postgres(Postgres),
-    /// `targetRef` of a `Canary` of Flagger, of which no rule speaks.
-    Flagger(Box<TargetRef>),
+    /// A `Canary` of Flagger, of which no rule speaks.
+    Flagger(Box<Flagger>),
     /// A custom resource, or a kind that does not matter here.
     Other,
 }

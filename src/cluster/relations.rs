@@ -73,6 +73,8 @@ pub(super) struct Relations {
     pub(super) taken_over: Ids,
     /// The workloads that Flagger makes a copy of, where that was not read.
     pub(super) flagged: Ids,
+    /// Those of them whose copy gets a number of pods of its own.
+    pub(super) scaled_copies: Ids,
     incomplete: Ids,
     uncertain: Ids,
 }

@@ -443,7 +443,7 @@ fn body(kind: Kind, object: &Fields<'_, '_>, metadata: &Metadata, api_version: &
         Kind::ServiceMonitor => Body::ServiceMonitor(Box::new(service::service_monitor(object))),
         Kind::ApiService => Body::ApiService(Box::new(service::api_service(object))),
         Kind::Postgres => Body::Postgres(postgres::postgres(object, metadata)),
-        Kind::Flagger => scaling::flagged(object).map_or(Body::Other, |target| Body::Flagger(Box::new(target))),
+        Kind::Flagger => scaling::flagger(object).map_or(Body::Other, |it| Body::Flagger(Box::new(it))),
         Kind::Other => Body::Other,
     }
 }

@@ -50,6 +50,12 @@ impl Autoscaler {
     pub fn goes_by_clock(&self) -> bool {
         !self.triggers.is_empty() && self.triggers.iter().all(|it| it.kind.known().is_some_and(|kind| kind == "cron"))
     }
+
+    /// Whether all its triggers measure the CPU or the memory of its pods.
+    pub fn goes_by_resources(&self) -> bool {
+        let is_of_pods = |it: &Trigger| it.kind.known().is_some_and(|kind| kind == "cpu" || kind == "memory");
+        !self.triggers.is_empty() && self.triggers.iter().all(is_of_pods)
+    }
 }
 
 /// What a ScaledObject scales by.
@@ -87,6 +93,15 @@ pub struct TargetRef {
     pub kind: Field<String>,
     /// `name`
     pub name: Field<String>,
+}
+
+/// A `Canary` of Flagger.
+#[derive(Clone, Debug)]
+pub struct Flagger {
+    /// `spec.targetRef`
+    pub target: TargetRef,
+    /// Whether it gives the copy that serves a number of pods of its own: `primaryScalerReplicas`.
+    pub scales_copy: bool,
 }
 
 /// A VerticalPodAutoscaler.

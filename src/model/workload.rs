@@ -169,6 +169,8 @@ pub struct BlueGreen {
     pub active_service: Field<String>,
     /// `previewService`
     pub preview_service: Field<String>,
+    /// Whether it has a `postPromotionAnalysis`, until whose end the old pods stay.
+    pub analyses_later: bool,
 }
 
 /// `strategy.canary` of a Rollout. `maxSurge` and `maxUnavailable` are in [`Strategy::rolling`].

@@ -4,7 +4,7 @@ use crate::repair::Repair;
 
 pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
     for workload in cluster.workloads() {
-        let blue_green = workload.strategy.blue_green.as_ref();
+        let blue_green = workload.strategy.blue_green.as_ref().filter(|strategy| !strategy.analyses_later);
         // Without `trafficRouting` a canary's old pods go one by one, and the field is refused.
         let canary = workload.strategy.canary.as_ref().filter(|canary| canary.traffic_routing);
         let strategy = blue_green

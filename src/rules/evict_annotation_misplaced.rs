@@ -15,7 +15,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
                         workload.title()
                     );
                     let finding = Finding::at(annotation.place(), message).label("not on the pods");
-                    let help = format!("move it to `{}.metadata.annotations`", template_path(workload));
+                    let help = format!("move it to {}", place_on_pods(workload));
                     match Veto::of(annotation).filter(|_| workload.is_replicated() || workload.is_per_node()) {
                         Some(Veto { by, .. }) => {
                             finding.help(format!("{help}, if {by} is never to give up their nodes"))
@@ -49,8 +49,13 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
     }
 }
 
-fn template_path(workload: WorkloadRef<'_>) -> &'static str {
-    if workload.kind == WorkloadKind::CronJob { "spec.jobTemplate.spec.template" } else { "spec.template" }
+fn place_on_pods(workload: WorkloadRef<'_>) -> &'static str {
+    match workload.kind {
+        WorkloadKind::CronJob => "`spec.jobTemplate.spec.template.metadata.annotations`",
+        // Argo Rollouts refuses a template beside it.
+        _ if workload.workload_ref.is_some() => "`spec.template.metadata.annotations` of what its `workloadRef` names",
+        _ => "`spec.template.metadata.annotations`",
+    }
 }
 
 /// The template changes, so that all pods are made anew.

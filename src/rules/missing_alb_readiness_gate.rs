@@ -1,4 +1,4 @@
-use crate::cluster::{AUTO_MODE_GATE, Cluster, GATE, StrategyKind};
+use crate::cluster::{AUTO_MODE_GATE, Cluster, DirectTarget, GATE};
 use crate::finding::Finding;
 use crate::repair::Repair;
 use crate::words::list;
@@ -10,14 +10,14 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
     if cluster.namespaces().next().is_none() {
         return; // To look through all workloads takes time.
     }
+    // A gate is only injected into a pod that the Service selects from its start.
+    let is_gated = |workload, it: &DirectTarget<'_>| it.aws && !cluster.is_switched_late(it.service, workload);
     let direct: Vec<_> = cluster
         .all_workloads()
         .filter(|workload| !cluster.has_readiness_gate(*workload) && cluster.fixed_replicas(*workload) != Some(0))
         .filter(|workload| workload.min_ready_seconds.known() < Some(&TO_REGISTER))
         .filter(|workload| !(workload.is_replicated() && cluster.is_never_two(*workload)))
-        // A gate is only injected into a pod that the Service selects from its start.
-        .filter(|workload| cluster.strategy_of(*workload) != StrategyKind::BlueGreen)
-        .filter_map(|workload| Some((workload, cluster.direct_targets(workload).find(|target| target.aws)?)))
+        .filter_map(|workload| Some((workload, cluster.direct_targets(workload).find(|it| is_gated(workload, it))?)))
         .collect();
     let doubtful: Vec<_> =
         cluster.all_workloads().filter(|workload| cluster.may_fail_health_check(*workload)).collect();

@@ -1,11 +1,15 @@
-use crate::cluster::{BudgetNumbers, Cluster, Floor, Limit};
+use crate::cluster::{BudgetNumbers, Cluster, Floor, Limit, Of};
 use crate::finding::{Finding, Severity};
-use crate::model::Amount;
+use crate::model::{Amount, Budget, Selector};
 use crate::words::{all_pods, count, list};
 
 pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
     for budget in cluster.budgets() {
         let Some(numbers) = cluster.budget_as_declared(budget) else { continue };
+        if numbers.allowed > 0 && cluster.leaves_copy_unguarded(budget) {
+            out.push(of_canary(budget));
+            continue;
+        }
         // Pods that keep room for others are there to be evicted.
         if numbers.matched.iter().all(|matched| cluster.only_waits(matched.workload)) {
             continue;
@@ -69,4 +73,13 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
             );
         }
     }
+}
+
+fn of_canary(budget: Of<'_, Budget>) -> Finding {
+    let place = budget.selector.as_ref().map_or_else(|| budget.object.title(), Selector::place);
+    let message = format!("{} guards no pod that serves: Flagger gives those another label", budget.title());
+    Finding::at(place, message)
+        .label("only the pods of a version that is tried")
+        .help("write `-primary` behind the name that it selects, as Flagger does")
+        .about(budget.subject())
 }

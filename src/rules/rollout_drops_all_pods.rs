@@ -26,14 +26,19 @@ fn drops_all(cluster: &Cluster, workload: WorkloadRef<'_>) -> Option<Finding> {
     let is_told = numbers.replicas > 1 && !numbers.forced && !cluster.elects_leader(workload);
     let gap = cluster.gap_severity(workload, numbers.replicas);
     let severity = gap.or(is_told.then_some(Severity::Info))?;
+    let (update, severity) = if workload.has_weighted_step() && numbers.surge > 0 {
+        (
+            format!("an update of {} that skips its steps, as by `promote --full`,", workload.title()),
+            severity.min(Severity::Warning),
+        )
+    } else {
+        (format!("a rolling update of {}", workload.title()), severity)
+    };
     let all = all_pods(numbers.replicas);
-    let mut finding = Finding::at(
-        place,
-        format!("a rolling update of {} may remove {all} before a new one is ready: {cause}", workload.title()),
-    )
-    .label(format!("{} of {} may go", numbers.unavailable, count(numbers.replicas, "pod")))
-    .severity(severity)
-    .about(workload.subject());
+    let mut finding = Finding::at(place, format!("{update} may remove {all} before a new one is ready: {cause}"))
+        .label(format!("{} of {} may go", numbers.unavailable, count(numbers.replicas, "pod")))
+        .severity(severity)
+        .about(workload.subject());
     if let Some((minimum, field)) = cluster.shrunk_to(workload, numbers.replicas) {
         finding = finding.because(minimum, format!("`{field}` lets it shrink to {}", count(numbers.replicas, "pod")));
     }

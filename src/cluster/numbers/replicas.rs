@@ -18,6 +18,7 @@ const DEFAULT_KEDA_MINIMUM: i64 = 0;
 const DEFAULT_KEDA_MAXIMUM: i64 = 100;
 /// Source: <https://keda.sh/docs/2.17/concepts/scaling-deployments/#pausing-autoscaling>
 const PAUSED_AT: &str = "autoscaling.keda.sh/paused-replicas";
+const PAUSED: &str = "autoscaling.keda.sh/paused";
 
 /// How many pods a workload has.
 #[derive(Copy, Clone)]
@@ -54,7 +55,9 @@ impl Cluster<'_> {
             | WorkloadKind::Job
             | WorkloadKind::CronJob
             | WorkloadKind::KnativeService => return unknown,
-            _ if self.may_be_rescaled(workload) => return unknown,
+            _ if self.may_be_rescaled(workload) || self.relations.scaled_copies.contains(workload.id) => {
+                return unknown;
+            }
             _ => {}
         }
         let is_open = self.replicas_are_patched(workload)
@@ -177,13 +180,16 @@ impl Of<'_, Autoscaler> {
         match self.kind {
             AutoscalerKind::Horizontal => self.min.or(DEFAULT_HPA_MINIMUM),
             AutoscalerKind::ScaledObject if !self.idle.is_absent() => self.idle.known().copied(),
+            // Without a pod there is nothing to measure. Source: <https://keda.sh/docs/latest/scalers/cpu/>
+            AutoscalerKind::ScaledObject if self.goes_by_resources() => self.min.or(1).map(|pods| pods.max(1)),
             AutoscalerKind::ScaledObject | AutoscalerKind::HttpScaledObject => self.min.or(DEFAULT_KEDA_MINIMUM),
         }
     }
 
     /// Whether it is told to hold a fixed number of replicas.
     pub(super) fn is_paused(&self) -> bool {
-        self.object.metadata.annotations.get(PAUSED_AT).is_some()
+        let annotations = &self.object.metadata.annotations;
+        annotations.get(PAUSED_AT).is_some() || annotations.value(PAUSED) == Some("true")
     }
 
     /// The fewest replicas while there are any.

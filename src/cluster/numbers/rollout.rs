@@ -195,6 +195,14 @@ impl WorkloadRef<'_> {
         self.gives_up_none() && surge == Some(&Amount::Percent(100))
     }
 
+    /// Whether it is a canary with a step that wants old and new pods side by side. With any `maxSurge` it keeps an old one until
+    /// then, and asks for a pod more where that comes nearer to the weight, whatever `maxUnavailable` says.
+    /// Source: argo-rollouts `utils/replicaset/canary.go`, `approximateWeightedCanaryStableReplicaCounts`.
+    pub fn has_weighted_step(&self) -> bool {
+        let mut steps = self.strategy.canary.iter().flat_map(|canary| &canary.steps);
+        steps.any(|step| step.weight.known().is_some_and(|weight| (1..100).contains(weight)))
+    }
+
     /// Whether it is a canary whose share of the clients a router sets, and not the number of its pods.
     pub(in crate::cluster) fn routes_canary(&self) -> bool {
         self.strategy.canary.as_ref().is_some_and(|canary| canary.traffic_routing)

@@ -3,8 +3,8 @@
 
 use super::duration::go_duration;
 use super::refusal::{StrategyRefusal, deadline, is_zero};
-use crate::cluster::{Cluster, WorkloadRef};
-use crate::model::{BlueGreen, Canary, Field, Key, Spanned, Step, Strategy, WorkloadKind, typing_mistakes};
+use crate::cluster::{Cluster, Of, StrategyKind, WorkloadRef};
+use crate::model::{BlueGreen, Canary, Field, Key, Service, Spanned, Step, Strategy, WorkloadKind, typing_mistakes};
 use crate::source::Span;
 
 const STRATEGIES: &[&str] = &["blueGreen", "canary"];
@@ -67,6 +67,13 @@ impl Cluster<'_> {
         }
         found.retain(|it| !self.may_be_mended_later(workload, it));
         found
+    }
+
+    /// Whether Argo Rollouts lets a Service select the new pods of a workload only once they are there.
+    /// Source: argo-rollouts `rollout/service.go`, `ensureSVCTargets`.
+    pub fn is_switched_late(&self, service: Of<'_, Service>, workload: WorkloadRef<'_>) -> bool {
+        let mut stable = workload.strategy.canary.iter().filter_map(|canary| canary.stable_service.known());
+        self.strategy_of(workload) == StrategyKind::BlueGreen || stable.any(|name| name == service.object.name())
     }
 
     /// Whether a patch that is not here may add what is missing, or whoever installs a chart replace its defaults.

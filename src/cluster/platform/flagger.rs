@@ -2,7 +2,7 @@
 //! Source: <https://docs.flagger.app/usage/how-it-works>
 
 use crate::cluster::{Cluster, Distance, Of, WorkloadRef};
-use crate::model::{Body, Budget, Field, Label, Object, Selector, Workload};
+use crate::model::{Body, Budget, Field, Label, Object, Selector, Service, Workload};
 
 /// What Flagger adds to the name and the label of the copy.
 pub(in crate::cluster) const PRIMARY: &str = "-primary";
@@ -12,11 +12,19 @@ impl Cluster<'_> {
     pub(in crate::cluster) fn has_canary(&self, from: &Object, name: &str) -> bool {
         let near = self.near(from, &self.custom_by_folder, &self.relations.custom);
         near.into_iter().filter_map(|id| self.object(id)).any(|custom| {
-            let names_it = matches!(&custom.body, Body::Flagger(it) if it.name.known().is_some_and(|it| it == name));
+            let names_it =
+                matches!(&custom.body, Body::Flagger(it) if it.target.name.known().is_some_and(|it| it == name));
             custom.kind.value == "Canary"
                 && (names_it || custom.name().strip_suffix("-canary").unwrap_or(custom.name()) == name)
                 && self.distance(custom, from) <= Distance::Near
         })
+    }
+
+    /// Whether Flagger gives a Service its selector and its ports. Source: flagger `pkg/router/kubernetes_default.go`.
+    pub(in crate::cluster) fn is_rewritten_by_flagger(&self, service: Of<'_, Service>) -> bool {
+        let is_its =
+            |it: WorkloadRef<'_>| self.relations.flagged.contains(it.id) && it.object.name() == service.object.name();
+        self.workloads_of_service(service).take(1).any(is_its)
     }
 
     /// Whether a budget misses the copy, and has only those pods that run while Flagger tries a new version.
@@ -31,6 +39,18 @@ impl Cluster<'_> {
         };
         let mut all = self.workloads_of_budget(budget).peekable();
         all.peek().is_some() && all.all(is_tried)
+    }
+
+    /// The same where the copy has several pods, and no other budget.
+    pub fn leaves_copy_unguarded(&self, budget: Of<'_, Budget>) -> bool {
+        let is_for_copy = |other: Of<'_, Budget>| {
+            other.body.selector.iter().flat_map(Selector::wanted).any(|(_, value)| value.ends_with(PRIMARY))
+                && self.distance(other.object, budget.object) <= Distance::Near
+        };
+        let lacks_one = |it| self.budgets_of(it).count() == 1 && self.replicas_of(it).lowest > Some(1);
+        self.guards_only_canary(budget)
+            && self.workloads_of_budget(budget).all(lacks_one)
+            && !self.budgets().any(is_for_copy)
     }
 }
 

@@ -67,11 +67,13 @@ impl Relations {
                     targets.dedup();
                     self.routes.insert(id, &targets);
                 }
-                Body::Flagger(target) => {
+                Body::Flagger(canary) => {
                     self.custom.push(id);
                     let lacks_copy = |it: &Object| names.get(&it.kind, &format!("{}{PRIMARY}", it.name())).is_empty();
-                    let targets = self.targets(objects, names, object, Some(target)).into_iter();
-                    self.flagged.extend(targets.filter(|&id| at(objects, id).is_some_and(lacks_copy)));
+                    let targets = self.targets(objects, names, object, Some(&canary.target)).into_iter();
+                    let targets = targets.filter(|&id| at(objects, id).is_some_and(lacks_copy));
+                    self.scaled_copies.extend(targets.clone().filter(|_| canary.scales_copy));
+                    self.flagged.extend(targets);
                 }
                 Body::Delivery(_) | Body::Postgres(_) | Body::Other
                     if is_custom(object.group()) && !object.group().contains('$') =>

@@ -252,7 +252,8 @@ impl Cluster<'_> {
     ) -> impl Iterator<Item = (&'c ServicePort, &'c str)> {
         let known = service.kind.known().is_none_or(|kind| kind != "ExternalName")
             && self.selection_is_certain(service.id)
-            && self.workloads_of_service(service).next().is_some();
+            && self.workloads_of_service(service).next().is_some()
+            && !self.is_rewritten_by_flagger(service);
         // OpenKruise adds containers, with their ports, to the pods that such a set selects.
         let is_injected =
             || self.relations.custom.iter().filter_map(|&id| self.object(id)).any(|it| it.kind.value == "SidecarSet");

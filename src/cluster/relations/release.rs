@@ -96,7 +96,7 @@ impl Cluster<'_> {
         service: Of<'c, Service>,
     ) -> impl Iterator<Item = ReleaseLabel<'c>> + 'c {
         let external = service.kind.known().is_some_and(|kind| kind == "ExternalName");
-        let written = !service.object.metadata.owned && !external;
+        let written = !service.object.metadata.owned && !external && !self.is_rewritten_by_flagger(service);
         let workload = self.workloads_of_service(service).find(WorkloadRef::is_rolled_out);
         let has_rollout = workload.is_some() || self.workloads_of_service(service).next().is_none();
         let selector = service.body.selector.as_ref().filter(move |_| written && has_rollout);

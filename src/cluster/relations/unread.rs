@@ -9,7 +9,7 @@ use super::strangers::JOB_MAKERS;
 use crate::cluster::platform::flagger::PRIMARY;
 use crate::cluster::platform::run_time::may_come_later;
 use crate::cluster::{Cluster, Distance, NearMiss, WorkloadRef};
-use crate::model::{AutoscalerKind, Object, Selector};
+use crate::model::{AutoscalerKind, Body, Object, Selector};
 use crate::source::Span;
 
 /// Kinds that make pods.
@@ -148,7 +148,12 @@ impl Cluster<'_> {
         let mut beside = self.worth_comparing(scaler, std::iter::empty());
         beside.retain(|it| it.is_replicated() && self.may_go_with(scaler, it.object));
         let is_only = scaler.name().is_empty() && beside.len() == 1;
-        let is_meant = |name: &str| name.is_empty() || is_open && (is_only || scaler.name().starts_with(name));
+        let target = if let Body::Autoscaler(it) = &scaler.body { it.target.as_ref() } else { None };
+        let copied =
+            target.and_then(|it| it.name.known()?.strip_suffix(PRIMARY)).filter(|it| self.has_canary(scaler, it));
+        let is_meant = |name: &str| {
+            name.is_empty() || copied == Some(name) || is_open && (is_only || scaler.name().starts_with(name))
+        };
         beside.iter().filter(|it| is_meant(it.object.name())).map(|it| it.id).collect()
     }
 

@@ -49,8 +49,8 @@ impl Cluster<'_> {
             let help = "let a Service lead to the pod, in place of a port of its node; or put up with a gap";
             return (format!("{help}: {gap}"), None);
         }
-        let (numbers, repair) = if self.is_kept_on_one_node(workload) {
-            // It brings a gap, which is better than no update.
+        let (numbers, repair) = if self.is_kept_on_one_node(workload) || workload.has_weighted_step() {
+            // On one node it brings a gap, which is better than no update.
             let one_by_one = workload.set_rolling(stop_first(), &[("maxSurge", 0), ("maxUnavailable", 1)]);
             (ONE_LESS, one_by_one)
         } else {
@@ -289,7 +289,8 @@ impl Cluster<'_> {
                     || self.is_under_quota(workload).then_some(", and its ResourceQuota has room for two pods");
                 let migrates =
                     || self.migrates(workload).then_some(": the old one then works on the migrated database");
-                let more = leads.or_else(mounts).or_else(has_room).or_else(migrates).unwrap_or("");
+                let fits = || self.may_find_no_node(workload).then_some(", and a node has room for a second pod");
+                let more = leads.or_else(mounts).or_else(has_room).or_else(migrates).or_else(fits).unwrap_or("");
                 format!("write `type: {rolling}`, if two versions may run side by side{more}")
             }
         };

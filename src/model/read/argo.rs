@@ -11,6 +11,7 @@ pub(super) fn blue_green(fields: &Fields<'_, '_>) -> BlueGreen {
         scale_down_delay_seconds: fields.int("scaleDownDelaySeconds"),
         active_service: fields.text("activeService"),
         preview_service: fields.text("previewService"),
+        analyses_later: fields.get("postPromotionAnalysis").is_some(),
     }
 }
 

@@ -4,7 +4,7 @@ use super::selector::selector;
 use crate::model::decode::{At, Fields};
 use crate::model::fields::{AUTOSCALER, BUDGET, CUSTOM, Mapping, SCALE_TARGET};
 use crate::model::{
-    Autoscaler, AutoscalerKind, Budget, Field, Metadata, Spanned, TargetRef, Trigger, VerticalAutoscaler,
+    Autoscaler, AutoscalerKind, Budget, Field, Flagger, Metadata, Spanned, TargetRef, Trigger, VerticalAutoscaler,
 };
 use crate::yaml::{Node, Value};
 
@@ -142,9 +142,10 @@ pub(super) fn vertical(object: &Fields<'_, '_>) -> VerticalAutoscaler {
     }
 }
 
-/// The workload of a `Canary`.
-pub(super) fn flagged(object: &Fields<'_, '_>) -> Option<TargetRef> {
-    target_ref(&object.fields("spec", &CUSTOM)?, "targetRef", &CUSTOM)
+pub(super) fn flagger(object: &Fields<'_, '_>) -> Option<Flagger> {
+    let spec = object.fields("spec", &CUSTOM)?;
+    let scales_copy = spec.get("autoscalerRef").is_some_and(|it| it.node.at(&["primaryScalerReplicas"]).is_some());
+    Some(Flagger { target: target_ref(&spec, "targetRef", &CUSTOM)?, scales_copy })
 }
 
 /// A reference to a workload.
