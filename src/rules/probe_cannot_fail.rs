@@ -13,6 +13,12 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
                 Idle::FindsItself => ("it hangs", "the search finds its own command"),
             };
             let (message, severity) = match of {
+                ProbeOf::Readiness if cluster.is_exposed(container) && container.container.startup.is_some() => (
+                    format!(
+                        "container `{name}` gets requests in any state once it has started: `{command}` cannot fail"
+                    ),
+                    Severity::Info,
+                ),
                 ProbeOf::Readiness if cluster.is_exposed(container) => (
                     format!("container `{name}` gets requests as soon as it runs: `{command}` cannot fail"),
                     Severity::Warning,

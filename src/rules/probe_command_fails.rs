@@ -61,6 +61,9 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
                     _ if cluster.lacks_sh(container) => BY_KUBELET,
                     "CMD" if rest.first().is_some_and(|it| it.contains(' ')) => "write `sh` and `-c` in place of `CMD`",
                     "CMD" => "remove `CMD`",
+                    _ if rest.len() > 1 => {
+                        "write `sh` and `-c` in place of `CMD-SHELL`, and all behind that as one item"
+                    }
                     _ => "write `sh` and `-c` in place of `CMD-SHELL`",
                 },
             ),
@@ -72,7 +75,11 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
             Unstartable::SplitScript => (
                 format!("runs `{program}` without its arguments"),
                 "`-c` takes one item as its script",
-                "write all that is behind `-c` as one item",
+                if rest.iter().any(|it| it.contains("://") && it.contains('&')) {
+                    "write all that is behind `-c` as one item, with single quotes around the address"
+                } else {
+                    "write all that is behind `-c` as one item"
+                },
             ),
             Unstartable::NotInImage => {
                 (format!("runs `{program}`, which its image does not have"), "cannot be started", BY_KUBELET)
