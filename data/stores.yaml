@@ -30,7 +30,8 @@
 # standby     a script that a readiness probe runs where a second one is made to wait for that lock, and to take over
 # expendable  whether many run it without a volume, and get along with the loss
 # copy        a variable with the value by which it gets all data from another server when it starts
-# in_memory   flags with their values that together let it write nothing down
+# copier      a program by which an init container does so
+# in_memory   flags with their values that together let it write nothing down; all but the first are the defaults of the official image
 # partner     a server whose data have to last as long as its own, where a variable with this end names one
 # source      what happens to the second one, or why there must not be any
 
@@ -42,11 +43,12 @@
   folders: [/var/lib/postgresql, /var/lib/pgsql, /bitnami/postgresql, /home/postgres/pgdata]
   bitnami: [/bitnami/postgresql]
   own_volume: {folder: /var/lib/postgresql/data, before: 18}
-  variables: [PGDATA]
-  flags: [-D]
+  variables: [PGDATA, POSTGRESQL_DATA_DIR, POSTGRESQL_VOLUME_DIR]
+  flags: [-D, data_directory]
   upon: [pgvector/pgvector, postgis/postgis, timescale/timescaledb]
   solitary: true
   copy: POSTGRESQL_REPLICATION_MODE=slave
+  copier: pg_basebackup
   without: [psql, pg_dump, pg_dumpall, pg_basebackup, pg_isready, pgbench]
   source: https://github.com/helm/charts/pull/6343
 
@@ -136,7 +138,8 @@
     - ELASTICSEARCH_IS_DEDICATED_NODE=yes ELASTICSEARCH_NODE_ROLES=ingest
   servers: [elasticsearch]
   folders: [/usr/share/elasticsearch/data, /bitnami/elasticsearch]
-  variables: [path.data]
+  variables: [path.data, ES_SETTING_PATH_DATA]
+  flags: [-Epath.data]
   apart: [node.max_local_storage_nodes]
   source: https://github.com/elastic/elasticsearch/issues/22730
 
@@ -163,6 +166,7 @@
   images: [influxdb]
   servers: [influxd, influxdb3]
   folders: [/var/lib/influxdb, /var/lib/influxdb2, /bitnami/influxdb]
+  variables: [INFLUXD_ENGINE_PATH]
   without: [influx, s3, google, azure, --object-store=s3, --object-store=google, --object-store=azure,
     INFLUXDB3_OBJECT_STORE=s3, INFLUXDB3_OBJECT_STORE=google, INFLUXDB3_OBJECT_STORE=azure]
   source: https://github.com/influxdata/influxdb/issues/24320

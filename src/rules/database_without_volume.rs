@@ -175,11 +175,10 @@ fn group_for(folder: &str) -> &'static str {
     }
 }
 
-/// What a server minds about a new disk. That has `lost+found`, where `initdb` wants an empty folder and Kafka takes each
-/// one for a topic's; and it belongs to root.
+/// What a server minds about a new disk. That is not empty, and belongs to root.
 fn on_new_disk(store: Store<'_>, said: &str) -> String {
-    let top = matches!(store.system, "Kafka" | "PostgreSQL")
-        .then_some("; its data folder must not be the top of a disk: mount a `subPath`");
+    let top =
+        store.needs_empty_folder().then_some("; its data folder must not be the top of a disk: mount a `subPath`");
     let group = (store.lacks_volume_group() && !said.contains("fsGroup"))
         .then_some("; see that its pod has an `fsGroup`, except on OpenShift: a new disk belongs to root");
     top.into_iter().chain(group).collect()

@@ -99,7 +99,14 @@ impl Store<'_> {
         named_folders(container, system, written)
             .pop()
             .or_else(usual)
-            .filter(|it| it.starts_with('/') && !it.contains('$'))
+            .filter(|it| it.starts_with('/') && !it.contains(['$', ',']))
+    }
+
+    /// Whether it does not start on the top of a new disk, which has `lost+found`: `initdb` and MySQL 5 want an empty folder, and
+    /// Kafka takes each one for a topic's.
+    pub fn needs_empty_folder(&self) -> bool {
+        let is_fifth = || self.container.parsed_image().is_some_and(|image| image.version().first() == Some(&5));
+        matches!(self.system, "Kafka" | "PostgreSQL") || self.system == "MySQL" && is_fifth()
     }
 
     /// Whether a second server is made to wait for the lock of the first, and to take over then.
@@ -175,8 +182,11 @@ impl Cluster<'_> {
 
     /// Whether a server gets all of its data from another one when it starts.
     fn is_copy(&self, store: Store<'_>) -> bool {
-        let told = system_of(store.container).and_then(|it| it.copy.as_deref());
-        told.is_some_and(|told| is_set(&self.written_variables(store.container), told))
+        let Some(system) = system_of(store.container) else { return false };
+        let first = self.template_of(store.container.workload).into_iter().flat_map(|it| &it.spec.init_containers);
+        let runs = |copier: &String| first.flat_map(|it| it.words().flatten()).any(|word| word.contains(copier));
+        system.copy.as_ref().is_some_and(|told| is_set(&self.written_variables(store.container), told))
+            || system.copier.as_ref().is_some_and(runs)
     }
 
     /// Whether a member has no role for which it keeps anything: by its variables, or else by its file.

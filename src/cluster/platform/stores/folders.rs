@@ -72,7 +72,13 @@ impl Cluster<'_> {
             let is_around = |outer: &Mount| outer.path.len() < inner.path.len() && is_within(&inner.path, &outer.path);
             !is_called_for_data(&inner.path) && mounts.clone().any(|outer| is_around(outer) && is_kept(outer))
         };
-        let used = mounts.clone().find(|mount| is_used(&mount.path) && !holds_others(mount) && !is_part(mount));
+        // Nor does `conf` beside `data`.
+        let is_aside = |own: &Mount| {
+            !is_called_for_data(&own.path)
+                && !folders().any(|folder| is_within(folder, &own.path))
+                && mounts.clone().any(|other| is_called_for_data(&other.path) && !is_within(&other.path, &own.path))
+        };
+        let used = mounts.clone().find(|it| is_used(&it.path) && !holds_others(it) && !is_part(it) && !is_aside(it));
         let Some(mount) = used.or_else(|| mounts.next()) else {
             let elsewhere = volumes.iter().any(|it| it.lasts() && !self.is_idle(container.workload, it))
                 || container.workload.claim_templates > 0;
@@ -88,8 +94,10 @@ impl Cluster<'_> {
         if volume.is_none_or(Volume::lasts)
             && let Some(writes_to) = home_beside(&mount.path).or(covered).or(moved)
         {
+            // No file keeps the start script of a later version from refusing that mount.
+            let has_own_start = !container.config_env.is_empty() || container.command.is_some();
             let may_be_told = names(container, &mount.path)
-                || has_settings(container)
+                || if moved.is_some() { has_own_start } else { has_settings(container) }
                 || covered.or(moved).is_some() && container.env_from;
             let variable = system.variables.first().map(String::as_str);
             let missed = Missed {

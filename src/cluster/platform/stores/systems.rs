@@ -58,6 +58,7 @@ pub(super) struct System {
     #[serde(default)]
     pub(super) expendable: bool,
     pub(super) copy: Option<String>,
+    pub(super) copier: Option<String>,
     #[serde(default)]
     in_memory: Vec<(String, String)>,
     #[serde(default)]
@@ -135,8 +136,14 @@ impl System {
     /// Whether a server is told to write nothing down.
     pub(super) fn saves_nothing(&self, container: ContainerRef<'_>) -> bool {
         let pairs = || container.words().zip(container.words().skip(1));
-        !self.in_memory.is_empty()
-            && self.in_memory.iter().all(|(flag, value)| pairs().any(|it| it == (Some(flag), Some(value))))
+        let is_told = |(flag, value): &(String, String)| pairs().any(|it| it == (Some(flag), Some(value)));
+        let is_default = |(flag, _): &(String, String)| {
+            container.parsed_image().is_some_and(|image| self.is_official(&image))
+                && container.words().all(|word| word.is_some_and(|it| it != flag && !it.contains(['/', '$', '.'])))
+        };
+        self.in_memory
+            .split_first()
+            .is_some_and(|(first, rest)| is_told(first) && rest.iter().all(|it| is_told(it) || is_default(it)))
     }
 
     /// Whether an image is its official one, or only adds to that.
