@@ -125,7 +125,11 @@ impl Project<'_> {
             let users = users_of(id);
             let is_chart = users.iter().any(|world| world.rendering.is_chart);
             let what = if is_chart { "renderings" } else { "overlays" };
-            built.of = users.len();
+            // Releases whose values are not known are called as their chart is.
+            let renderings = |counts: &dyn Fn(&World) -> bool| {
+                users.iter().filter(|it| counts(it)).map(|it| &it.rendering.name).collect::<BTreeSet<_>>().len()
+            };
+            built.of = if is_chart { renderings(&|_| true) } else { users.len() };
             let file = self.file(id).map_or("", |file| &file.source.path);
             let names: BTreeSet<&str> = built.roots.iter().map(|root| root.name.as_str()).collect();
             let help = diagnostic.finding.help.as_deref().unwrap_or_default();
@@ -138,9 +142,8 @@ impl Project<'_> {
                 built.of.div_ceil(2)
             };
             // What a definition prints is only known where something was found.
-            let prints = |world: &&&World| world.rendering.places.pieces().iter().any(|it| it.place.source == id);
-            let printers =
-                LazyCell::new(|| if file.contains("/_") { users.len() } else { users.iter().filter(prints).count() });
+            let prints = |world: &World| world.rendering.places.pieces().iter().any(|it| it.place.source == id);
+            let printers = LazyCell::new(|| renderings(&|world| file.contains("/_") || prints(world)));
             if !is_chart
                 && names.len() < built.of
                 && leaves_others_alone(diagnostic.rule, diagnostic.finding.span, users, &names)
@@ -149,8 +152,8 @@ impl Project<'_> {
             } else if !is_chart && names.len() < built.of && (advised == built.of || are_all_on_top(users, &names)) {
                 // Wherever it is changed, they get the change, or are told the same. But they may have made one of their own.
                 diagnostic.finding.repair = None;
-            } else if is_chart && ADDING.contains(&diagnostic.rule.id) && names.len() < built.of.min(*printers) {
-                let others = count(built.of.min(*printers) - names.len(), "other rendering");
+            } else if is_chart && ADDING.contains(&diagnostic.rule.id) && names.len() < *printers {
+                let others = count(*printers - names.len(), "other rendering");
                 diagnostic.finding.help =
                     Some(noted(help, &format!("only for these values: it may not suit {others}")));
             } else if is_chart && help.starts_with("delete ") && names.len() < built.of {
