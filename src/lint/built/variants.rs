@@ -147,10 +147,12 @@ pub(super) fn heed((first, of_first): (&mut Finding, &Built), (later, of_later):
     let has_way = |finding: &Finding, built: &Built| finding.repair.is_some() || !built.wishes.is_empty();
     let (is_open, is_later_open) = (has_way(first, of_first), has_way(later, of_later));
     let name = |built: &Built| built.roots.first().map(|root| root.name.clone()).filter(|name| !name.is_empty());
-    // A hook that is longer than the grace period is refused, wherever that is.
-    let raises =
-        |finding: &Finding| finding.help.as_deref().is_some_and(|help| help.contains("terminationGracePeriodSeconds"));
-    let counts = (later.severity != Some(Severity::Info) || first.severity == later.severity || raises(later))
+    // A hook that is longer than the grace period is refused, and a budget that spares no pod blocks, wherever that is.
+    let is_needed =
+        |help: &str| ["terminationGracePeriodSeconds", "`maxUnavailable: 1`"].iter().any(|it| help.contains(it));
+    let counts = (later.severity != Some(Severity::Info)
+        || first.severity == later.severity
+        || later.help.as_deref().is_some_and(is_needed))
         && name(of_first) != name(of_later);
     let (Some(help), Some(other)) = (&mut first.help, &later.help) else { return };
     let mut ways = help.split(BUT);
