@@ -66,6 +66,8 @@ pub struct ServicePort {
 pub struct Route {
     /// The Services behind it.
     pub backends: Vec<Backend>,
+    /// Whether Traefik or Contour is told to speak TLS with one of them.
+    pub speaks_tls: bool,
     /// The hosts that lead to them, where they are written.
     pub hosts: Vec<String>,
     /// Whether the first of them is for whatever no rule is about, and called `backend` as before `networking.k8s.io/v1`.

@@ -22,6 +22,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         } else {
             (format!("gets SIGTERM after {}", seconds(delay)), format!("delays by {}", seconds(delay)))
         };
+        let advice = cluster.advice_with_proxy(container, cluster.longer_delay_advice(container, least), least);
         let why =
             if target.is_of_azure() { "and Microsoft advises 90 s" } else { "as the load balancer may take longer" };
         let mut finding = Finding::at(
@@ -35,7 +36,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         )
         .label(label)
         .because(target.place, "the load balancer's targets are the pods themselves")
-        .help(format!("{}; more is safer, {why}", cluster.longer_delay_advice(container, least)))
+        .help(format!("{advice}; more is safer, {why}"))
         .repair(cluster.lengthen_delay(container, least))
         .about(container.subject());
         finding.timeline = cluster.timeline(container);

@@ -25,11 +25,11 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
             None => (" or longer", "only nodes with a ready pod get requests".to_owned()),
         };
         let enough = takes.saturating_add(cluster.thresholds().minimum_delay);
-        let advice = cluster.longer_delay_advice(container, enough);
+        let advice = cluster.advice_with_proxy(container, cluster.longer_delay_advice(container, enough), enough);
         let (help, repair) = match cluster.checks_traffic_port(service) {
             Some(key) => (
                 format!(
-                    "let the load balancer ask the `healthCheckNodePort` by HTTP (`{key}`): at the port for traffic a pod that waits still answers; then {advice}"
+                    "let the load balancer ask the `healthCheckNodePort` (`{key}`), as at the port for traffic a pod that waits still answers, and set the protocol of that check to HTTP, as TCP succeeds on every node; then {advice}"
                 ),
                 None,
             ),

@@ -46,7 +46,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         let severity = if by == PublishedBy::Annotation || harmless || service.serves_peers() && !outside {
             Some(Severity::Info)
         } else {
-            outside.then_some(Severity::Error)
+            (outside && !cluster.is_only_behind_traefik(service)).then_some(Severity::Error)
         };
         let mut finding = finding.about(service.subject());
         finding.severity = severity;

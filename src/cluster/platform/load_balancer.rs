@@ -215,7 +215,13 @@ impl Cluster<'_> {
 
     /// The annotation of a Service that makes a load balancer send to pods directly, and whether it is one of AWS.
     fn direct_by<'c>(&self, service: Of<'c, Service>) -> Option<(&'c Label, bool)> {
-        let (label, aws) = direct(&service.object.metadata.annotations)?;
+        let annotations = &service.object.metadata.annotations;
+        let (label, aws) = direct(annotations)?;
+        // Source: aws-load-balancer-controller `pkg/service/service_utils.go`, `IsServiceSupported`.
+        let is_asked_for = service.has_balancer() || service.kind.is_unknown() || annotations.get(AWS_TYPE).is_some();
+        if label.key == NLB_TARGET_TYPE && !is_asked_for && self.routes_of(service).next().is_none() {
+            return None;
+        }
         let mut routes = self.routes_of(service).peekable();
         // What is said for an Ingress does not hold for the Service's own load balancer, nor for other controllers.
         let is_idle = is_for_ingress(label)
@@ -231,6 +237,16 @@ impl Cluster<'_> {
                 None => service.has_balancer() || !aws && self.has_routes_near(service),
             };
         (!is_idle).then_some((label, aws))
+    }
+
+    /// Whether all clients from outside come to a Service through Traefik, which goes by whether pods serve, and not by what the
+    /// Service calls ready. Source: traefik 3.8 `pkg/provider/kubernetes/ingress/kubernetes.go`.
+    pub fn is_only_behind_traefik(&self, service: Of<'_, Service>) -> bool {
+        let is_its = |route: Of<'_, Route>| match route.object.kind.as_str() {
+            "Ingress" => class_of(route).is_some_and(|class| class.contains("traefik")),
+            kind => kind == "IngressRoute",
+        };
+        !service.is_external() && self.routes_of(service).all(is_its)
     }
 
     /// Whether routes are kept beside a Service, so that its own would be there, too.

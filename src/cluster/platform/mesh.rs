@@ -197,11 +197,15 @@ impl Cluster<'_> {
     /// What to write to delay the stop signal of a container, and that of the mesh's proxy beside it, which would be gone too
     /// soon then.
     pub fn delay_advice_with_proxy(&self, container: ContainerRef<'_>) -> String {
-        let delay = self.due_delay(container);
+        self.advice_with_proxy(container, self.delay_advice(container), self.due_delay(container))
+    }
+
+    /// Any advice that lets a container wait for so long, with that for such a proxy.
+    pub fn advice_with_proxy(&self, container: ContainerRef<'_>, advice: String, delay: i64) -> String {
         let short = self
             .proxies_caught_up(container, delay)
             .filter(|it| whole_seconds(it.serves) < self.due_proxy_time(container.workload, it.mesh, delay));
-        short.fold(self.delay_advice(container), |advice, drain| {
+        short.fold(advice, |advice, drain| {
             let more = self.drain_advice(container.workload, drain.mesh, delay);
             match drain.until {
                 Some(version) => format!("{advice}, and before {} {version} {more}", drain.mesh.name()),

@@ -55,12 +55,17 @@ impl LostPort<'_> {
 
     /// What the route's controller is told to speak in place of plain HTTP.
     fn told_protocol(&self) -> Option<&str> {
-        self.route.object.metadata.annotations.entries.iter().find_map(|it| {
+        let annotated = self.route.object.metadata.annotations.entries.iter().find_map(|it| {
             let value = it.value.known().map_or("another protocol", String::as_str);
-            let passes_tls = it.key.ends_with("/ssl-passthrough") && value != "false";
+            let speaks_tls = match it.key.as_str() {
+                "nginx.org/ssl-services" => value.contains(self.service.object.name()),
+                "route.openshift.io/termination" => value != "edge",
+                key => key.ends_with("/ssl-passthrough") && value != "false",
+            };
             let is_other = it.key.ends_with("/backend-protocol") && !["HTTP", "AUTO_HTTP"].contains(&value);
-            passes_tls.then_some("TLS").or(is_other.then_some(value))
-        })
+            speaks_tls.then_some("TLS").or(is_other.then_some(value))
+        });
+        annotated.or((self.route.speaks_tls || self.route.object.kind.value == "TLSRoute").then_some("TLS"))
     }
 
     /// What the only port of the Service is called, where the route asks for that by its name, too, and here for a quite

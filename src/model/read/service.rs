@@ -164,8 +164,13 @@ pub(super) fn proxy_route(object: &Fields<'_, '_>) -> Route {
     let named = lists.flat_map(|list| list.split(',')).map(|host| host.trim_matches([' ', '`', '"']));
     let own = spec.fields("virtualhost", &CUSTOM).and_then(|it| it.text("fqdn").known().cloned());
     let hosts = named.filter(|host| !placeholder::in_text(host)).map(str::to_owned).chain(own).collect();
+    let has_tls = |service: Fields<'_, '_>| {
+        let mut told = ["scheme", "protocol"].into_iter().filter_map(|key| service.get(key)?.node.as_str());
+        told.any(|it| ["h2", "https", "tls"].contains(&it))
+    };
     Route {
         backends,
+        speaks_tls: rules.iter().flat_map(|rule| rule.each("services", &CUSTOM)).any(has_tls),
         hosts,
         is_of_proxy: true,
         has_metrics: matches().any(|it| it.contains("`/metrics")),
