@@ -25,11 +25,8 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
                 "the ingress controller has {default}{} s to finish the requests of every application behind it",
                 grace.seconds
             )
-        } else if lacks {
-            format!(
-                "container `{}` is stopped without `/wait-shutdown`, which lets nginx finish its requests",
-                container.name()
-            )
+        } else if !closes {
+            format!("container `{}` is stopped without the `/wait-shutdown` that its chart gives it", container.name())
         } else {
             format!(
                 "nginx in container `{}` closes its ports as soon as the pod is deleted, while new requests still arrive",

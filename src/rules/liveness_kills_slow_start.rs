@@ -8,8 +8,9 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
             continue;
         };
         let (Some(killed), Some(ready)) = (liveness.gives_up_after(), readiness.starts_after()) else { continue };
-        // Another command may succeed long before the server answers.
-        let looks_aside = liveness.runs_a_command() && !container.asks_the_same(liveness, readiness)
+        // Another command may succeed long before the server answers, and a file may come long after.
+        let looks_aside = (liveness.runs_a_command() || readiness.asks_no_server())
+            && !container.asks_the_same(liveness, readiness)
             || cluster.passes_early(container, liveness);
         if killed > ready || looks_aside || liveness.asks_less_than(readiness) || liveness.action.is_none() {
             continue;

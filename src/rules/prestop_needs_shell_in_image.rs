@@ -22,6 +22,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
             let why = match &built {
                 Some((recipe, base)) => format!("`{recipe}` builds it upon `{base}`"),
                 None if program == "sleep" => "an image without coreutils".to_owned(),
+                None if !cluster.lacks_sh(container) => format!("an image without `{program}`"),
                 None => "an image without a shell and coreutils".to_owned(),
             };
             let other_image = || {

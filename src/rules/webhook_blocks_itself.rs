@@ -15,6 +15,9 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
             (false, true) => "an update has stopped all its pods, as its strategy allows",
             (false, false) => "all its pods are gone",
         };
+        // The successor of an evicted pod is created while that one still answers.
+        let is_relieved =
+            workload.is_replicated() && !workload.is_stateful() && !cluster.shortest_delay(workload).is_zero();
         let refuses = if found.at_binding { "refuses a node to" } else { "refuses" };
         let place = webhook.failure_policy.place().or_else(|| webhook.name.place()).unwrap_or(webhook.place.span);
         let expression = Value::map([
@@ -41,7 +44,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
             .because(workload.object.title(), "answers it, and has to pass it")
             .help(found.exemption())
             .repair(repair)
-            .severity(if alone || recreates { Severity::Error } else { Severity::Warning }),
+            .severity(if alone && !is_relieved || recreates { Severity::Error } else { Severity::Warning }),
         );
     }
 }

@@ -38,6 +38,7 @@ const WAITING: &[&str] = &[
     "TERM",
     "INT",
     "wait",
+    "env",
     "exec",
     "&",
     "&&",
@@ -78,7 +79,9 @@ fn waits(container: &Container) -> bool {
             let waiting = ["pause", "pause-amd64", "pause-arm64", "mirrored-pause", "agnhost", "startup-script"];
             container.image_name().is_some_and(|name| waiting.contains(&name))
         }
-        Some(words) => (only_waiting(&words) || waits_in_the_end(&words)) && !answers(container),
+        Some(words) => {
+            (only_waiting(&words) || waits_in_the_end(&words) || sleeps_in_python(&words)) && !answers(container)
+        }
         None => false,
     }
 }
@@ -140,6 +143,14 @@ fn before_idle_loop<'c>(commands: &'c [&'c str]) -> Option<&'c [&'c str]> {
 fn only_talks(command: &str) -> bool {
     let plain = command.replace("$(date)", "");
     (command == "date" || command.starts_with("echo ")) && !plain.contains(['|', '>', '`']) && !plain.contains("$(")
+}
+
+/// `python -c "import time; time.sleep(1e9)"`
+fn sleeps_in_python(words: &[&str]) -> bool {
+    let [program, "-c", script] = words else { return false };
+    let only_sleeps = |line: &str| line == "import time" || line.is_empty() || line.starts_with("time.sleep(");
+    let mut lines = script.split([';', '\n']).map(|line| line.trim().trim_start_matches("while True:").trim());
+    program.contains("python") && lines.all(only_sleeps)
 }
 
 fn only_waiting(words: &[&str]) -> bool {

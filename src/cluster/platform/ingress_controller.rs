@@ -60,10 +60,13 @@ fn row(container: ContainerRef<'_>) -> Option<&'static Row> {
     if !image.name.contains("controller") {
         return None;
     }
-    CONTROLLERS.iter().find(|row| {
+    let named = CONTROLLERS.iter().find(|row| {
         let rest = image.repository.strip_suffix(row.repository.as_str());
         rest.is_some_and(|rest| rest.is_empty() || rest.ends_with('/'))
-    })
+    });
+    // A copy in another registry is started as the chart does it.
+    let is_copy = || container.words().flatten().take(3).any(|word| word == "/nginx-ingress-controller");
+    named.or_else(|| CONTROLLERS.first().filter(|_| is_copy()))
 }
 
 #[derive(Deserialize)]

@@ -169,7 +169,8 @@ impl Cluster<'_> {
         let missing = if lacks(&image, name) {
             Some(program)
         } else {
-            (sleeps && lacks(&image, "sleep")).then(|| "sleep".to_owned())
+            let first = first_of_chain(words).filter(|it| usual_program(it).is_some_and(|name| lacks(&image, name)));
+            (sleeps && lacks(&image, "sleep")).then_some("sleep").or(first).map(str::to_owned)
         };
         match missing {
             Some(program) => hook.failing(Ineffective::NotInImage { program, meant }),
@@ -182,6 +183,13 @@ impl Cluster<'_> {
 fn only_command(script: &str) -> Option<&str> {
     let command = script.trim().trim_end_matches("|| exit 1").trim_end().trim_end_matches("2>&1");
     command.split_whitespace().next().filter(|it| *it != "kill" && !command.contains([';', '|', '&', '\n']))
+}
+
+/// The program without which a shell does nothing more: `wget` of `wget … && sleep 15`.
+fn first_of_chain(words: &[Field<String>]) -> Option<&str> {
+    let [_, flag, script] = words else { return None };
+    let (first, rest) = script.known().filter(|_| flag.known().is_some_and(|it| it == "-c"))?.split_once("&&")?;
+    only_command(first).filter(|_| !rest.trim_end().contains([';', '|', '\n']))
 }
 
 /// Whether a probe or a postStart hook runs one of the programs. Nobody overlooks it when these fail, so the image has it.

@@ -20,8 +20,20 @@ const LISTENS_AS_STORE: &str = "a server that listens here mostly has data of it
 const PORTS_OF_STORES: &[&str] = &["amqp", "memcached", "mongodb", "mqtt", "mysql", "postgres", "postgresql", "redis"];
 
 /// What their programs are called, in whatever image.
-const SERVERS_OF_DATA: &[&str] =
-    &["beanstalkd", "mariadbd", "memcached", "mongod", "mysqld", "postgres", "redis-server", "valkey-server"];
+const SERVERS_OF_DATA: &[&str] = &[
+    "beanstalkd",
+    "chroma",
+    "json-server",
+    "mariadbd",
+    "memcached",
+    "mongod",
+    "mysqld",
+    "nsqd",
+    "pocketbase",
+    "postgres",
+    "redis-server",
+    "valkey-server",
+];
 
 /// Pairs of words by which Keycloak, Prefect, Pulsar and Temporal run with a store of their own.
 const ALL_IN_ONE: &[(&str, &str)] =

@@ -135,10 +135,10 @@ impl Cluster<'_> {
                 if let [only] = in_file.as_slice() {
                     // A controller may make the target of what is near, as Flux does of a HelmRelease.
                     let is_sure = |only: &&WorkloadRef<'c>| {
-                        resembles(only.object.name(), name)
-                            || self.custom_resource_near(autoscaler.object).is_none()
-                                && !are_regions(only.object.name(), name)
-                                && !self.serves_others(name, **only)
+                        !self.serves_others(name, **only)
+                            && (resembles(only.object.name(), name)
+                                || self.custom_resource_near(autoscaler.object).is_none()
+                                    && !are_regions(only.object.name(), name))
                     };
                     return Some(*only).filter(free).filter(is_sure);
                 }
@@ -157,14 +157,14 @@ impl Cluster<'_> {
         Some(MissedTarget::Name(target, *meant?))
     }
 
-    /// Whether a Service of a name stands beside a workload that has one of its own, and is for other pods: something
+    /// Whether a Service of a name stands beside a workload that has a Service or a budget of its own, and is for other pods: something
     /// that is not read here makes them.
     fn serves_others(&self, name: &str, workload: WorkloadRef<'_>) -> bool {
         let named = self.lookup().named(name).iter().filter_map(|&id| self.object(id));
         let mut services = named
             .filter(|it| matches!(&it.body, Body::Service(service) if service.selector.is_some()) && it.name() == name);
         services.any(|service| self.distance(service, workload.object) <= Distance::Folder)
-            && self.services_of(workload).next().is_some()
+            && (self.services_of(workload).next().is_some() || self.budgets_of(workload).next().is_some())
             && self.services_of(workload).all(|own| own.object.name() != name)
     }
 }

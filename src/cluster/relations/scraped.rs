@@ -217,7 +217,11 @@ impl Cluster<'_> {
                     .as_ref()
                     .is_some_and(|it| is_target(it) && monitor.targets.contains(it) && !self.is_called(service))
         };
-        is_annotated(service, port) || self.monitors_of(service).any(is_meant) || self.leads_to_insiders(service, port)
+        let is_all_scraped = || service.object.metadata.annotations.value("prometheus.io/scrape") == Some("true");
+        is_annotated(service, port)
+            || is_all_scraped() && is_of_exporter()
+            || self.monitors_of(service).any(is_meant)
+            || self.leads_to_insiders(service, port)
     }
 
     /// Whether a number of the exporters' range is the only port of a Service before no exporter: applications take these, too.
