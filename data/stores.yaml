@@ -20,6 +20,7 @@
 # begins_in   where those write to as long as nobody names a folder, in words
 # variables   variables of `env` that name another folder
 # flags       arguments that do
+# of_bitnami  variables that do in Bitnami's images alone; the first counts, where nothing else names one
 # apart       settings with which, above 1, each server takes a folder of its own there
 # by_host     variables without which the official image calls the folder after its host, which is the pod
 #             Source: docker-library/docs, `rabbitmq/content.md`, "Running the daemon"
@@ -43,7 +44,8 @@
   folders: [/var/lib/postgresql, /var/lib/pgsql, /bitnami/postgresql, /home/postgres/pgdata]
   bitnami: [/bitnami/postgresql]
   own_volume: {folder: /var/lib/postgresql/data, before: 18}
-  variables: [PGDATA, POSTGRESQL_DATA_DIR, POSTGRESQL_VOLUME_DIR]
+  variables: [PGDATA]
+  of_bitnami: [POSTGRESQL_DATA_DIR, POSTGRESQL_VOLUME_DIR]
   flags: [-D, data_directory]
   upon: [pgvector/pgvector, postgis/postgis, timescale/timescaledb]
   solitary: true
@@ -166,7 +168,6 @@
   images: [influxdb]
   servers: [influxd, influxdb3]
   folders: [/var/lib/influxdb, /var/lib/influxdb2, /bitnami/influxdb]
-  variables: [INFLUXD_ENGINE_PATH]
   without: [influx, s3, google, azure, --object-store=s3, --object-store=google, --object-store=azure,
     INFLUXDB3_OBJECT_STORE=s3, INFLUXDB3_OBJECT_STORE=google, INFLUXDB3_OBJECT_STORE=azure]
   source: https://github.com/influxdata/influxdb/issues/24320

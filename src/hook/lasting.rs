@@ -60,9 +60,6 @@ pub(super) fn holds_script(words: &[String]) -> bool {
         // A file of settings may say `daemon = True`.
         "gunicorn" => !arguments.iter().any(|it| *it == "-c" || it.starts_with("--config")),
         "celery" => words.windows(2).any(is_task) && !has("multi"),
-        "java" => {
-            matches!(arguments, [.., "-jar", jar] if ["app.jar", "application.jar", "server.jar"].contains(&basename(jar)))
-        }
         "nginx" => arguments.iter().any(|it| it.contains("daemon off")) && !has("-t"),
         "node" => matches!(arguments, [file] if basename(file).split('.').next() == Some("server")),
         "php" => matches!(arguments, [_, "horizon" | "queue:work", ..]),
@@ -87,8 +84,6 @@ mod tests {
             ("python3 -m uvicorn app:api\n./tidy", Pid1::Shell, "python3"),
             ("node dist/server.js; ./lock release", Pid1::Shell, "node"),
             ("./server; ./cleanup", Pid1::Shell, "./server"),
-            ("java -Xmx1g -jar /srv/app.jar; python upload.py", Pid1::Shell, "java"),
-            ("java -jar app.jar migrate && ./serve", Pid1::DependsOnShell, "./serve"),
             ("./server migrate && ./serve", Pid1::DependsOnShell, "./serve"),
             ("./migrate && gunicorn app", Pid1::DependsOnShell, "gunicorn"),
             ("gunicorn --check-config app && ./serve", Pid1::DependsOnShell, "./serve"),

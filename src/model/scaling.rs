@@ -102,6 +102,8 @@ pub struct Flagger {
     pub target: TargetRef,
     /// Whether it gives the copy that serves a number of pods of its own: `primaryScalerReplicas`.
     pub scales_copy: bool,
+    /// `spec.service.name`, where its Service is not called as the workload.
+    pub service: Field<String>,
 }
 
 /// A VerticalPodAutoscaler.

@@ -14,7 +14,11 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
             continue;
         }
         let (written, field) = autoscaler.minimum_field();
-        let default = if written.is_none() { format!(", the default of `{field}`") } else { String::new() };
+        let default = if written.is_none() && !autoscaler.goes_by_resources() {
+            format!(", the default of `{field}`")
+        } else {
+            String::new()
+        };
         let place = written
             .or_else(|| autoscaler.spec.as_ref().map(|spec| spec.key))
             .unwrap_or_else(|| autoscaler.object.title());

@@ -189,7 +189,8 @@ impl Of<'_, Autoscaler> {
     /// Whether it is told to hold a fixed number of replicas.
     pub(super) fn is_paused(&self) -> bool {
         let annotations = &self.object.metadata.annotations;
-        annotations.get(PAUSED_AT).is_some() || annotations.value(PAUSED) == Some("true")
+        let had_a_choice = self.max.known().is_none_or(|most| Some(most) != self.min.known());
+        annotations.get(PAUSED_AT).is_some() || annotations.value(PAUSED) == Some("true") && had_a_choice
     }
 
     /// The fewest replicas while there are any.

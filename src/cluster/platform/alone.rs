@@ -276,7 +276,12 @@ fn elects(name: &str, value: &str) -> Option<bool> {
             && !name.contains("UNCLEAN")
     };
     let is_off = ["false", "0", "no", "off"].iter().any(|off| value.eq_ignore_ascii_case(off));
-    if is(NO_ELECTION) { Some(is_off) } else { (ELECTION.iter().any(|known| is(known)) || is_own()).then_some(!is_off) }
+    if is(NO_ELECTION) {
+        Some(is_off)
+    } else {
+        (ELECTION.iter().any(|known| is(known)) || (is_off || value.eq_ignore_ascii_case("true")) && is_own())
+            .then_some(!is_off)
+    }
 }
 
 /// Whether a container's program is called as kubebuilder calls those that it makes, and builds without a shell.

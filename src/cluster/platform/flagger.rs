@@ -22,9 +22,13 @@ impl Cluster<'_> {
 
     /// Whether Flagger gives a Service its selector and its ports. Source: flagger `pkg/router/kubernetes_default.go`.
     pub(in crate::cluster) fn is_rewritten_by_flagger(&self, service: Of<'_, Service>) -> bool {
-        let is_its =
-            |it: WorkloadRef<'_>| self.relations.flagged.contains(it.id) && it.object.name() == service.object.name();
-        self.workloads_of_service(service).take(1).any(is_its)
+        let names_it = |custom: &Object| {
+            let Body::Flagger(canary) = &custom.body else { return false };
+            let name = if canary.service.is_absent() { &canary.target.name } else { &canary.service };
+            name.known().is_some_and(|name| name == service.object.name())
+        };
+        self.workloads_of_service(service).next().is_some_and(|it| self.relations.flagged.contains(it.id))
+            && self.has_custom_resource_near(service.object, names_it)
     }
 
     /// Whether a budget misses the copy, and has only those pods that run while Flagger tries a new version.
@@ -43,14 +47,17 @@ impl Cluster<'_> {
 
     /// The same where the copy has several pods, and no other budget.
     pub fn leaves_copy_unguarded(&self, budget: Of<'_, Budget>) -> bool {
-        let is_for_copy = |other: Of<'_, Budget>| {
-            other.body.selector.iter().flat_map(Selector::wanted).any(|(_, value)| value.ends_with(PRIMARY))
-                && self.distance(other.object, budget.object) <= Distance::Near
+        let lacks_one = |workload: WorkloadRef<'_>| {
+            let label = primary_label(workload.body);
+            let is_for_copy = |other: Of<'_, Budget>| {
+                let mut wanted = other.body.selector.iter().flat_map(Selector::wanted);
+                wanted.any(|(_, value)| label.as_ref().and_then(|it| it.value.known()).is_some_and(|it| it == value))
+            };
+            self.budgets_of(workload).count() == 1
+                && self.replicas_of(workload).lowest > Some(1)
+                && !self.budgets().any(is_for_copy)
         };
-        let lacks_one = |it| self.budgets_of(it).count() == 1 && self.replicas_of(it).lowest > Some(1);
-        self.guards_only_canary(budget)
-            && self.workloads_of_budget(budget).all(lacks_one)
-            && !self.budgets().any(is_for_copy)
+        self.guards_only_canary(budget) && self.workloads_of_budget(budget).all(lacks_one)
     }
 }
 

@@ -64,8 +64,11 @@ fn row(container: ContainerRef<'_>) -> Option<&'static Row> {
         let rest = image.repository.strip_suffix(row.repository.as_str());
         rest.is_some_and(|rest| rest.is_empty() || rest.ends_with('/'))
     });
-    // A copy in another registry is started as the chart does it.
-    let is_copy = || container.words().flatten().take(3).any(|word| word == "/nginx-ingress-controller");
+    // A copy in another registry has the tag of a release, and is started as the chart does it.
+    let is_copy = || {
+        matches!(*image.version(), [0 | 1, _, _])
+            && container.words().flatten().take(3).any(|word| word == "/nginx-ingress-controller")
+    };
     named.or_else(|| CONTROLLERS.first().filter(|_| is_copy()))
 }
 

@@ -189,7 +189,7 @@ fn only_command(script: &str) -> Option<&str> {
 fn first_of_chain(words: &[Field<String>]) -> Option<&str> {
     let [_, flag, script] = words else { return None };
     let (first, rest) = script.known().filter(|_| flag.known().is_some_and(|it| it == "-c"))?.split_once("&&")?;
-    only_command(first).filter(|_| !rest.trim_end().contains([';', '|', '\n']))
+    only_command(first).filter(|_| !rest.trim_end().replace("&&", "").contains([';', '|', '&', '\n']))
 }
 
 /// Whether a probe or a postStart hook runs one of the programs. Nobody overlooks it when these fail, so the image has it.

@@ -143,10 +143,11 @@ impl Process<'_> {
         self.container.parsed_image()?.stop_signal()?.strip_prefix("SIG").filter(|name| *name != "TERM")
     }
 
-    /// Whether its script has a `trap` for that one.
+    /// Whether its script has a `trap` for that one, and a `wait` in which it can run.
     pub(super) fn traps_own_signal(&self) -> bool {
         let mut words = self.script_words().skip_while(|word| *word != "trap");
         self.own_signal().is_some_and(|name| words.any(|word| word.strip_prefix("SIG").unwrap_or(word) == name))
+            && self.script_words().next_back().is_some_and(|last| last == "wait" || last.contains('$'))
     }
 
     /// Whether it stands behind `&&`.

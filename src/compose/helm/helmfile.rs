@@ -16,7 +16,7 @@ use crate::yaml::{Entry, Node, Value};
 const PATCHES: &[&str] = &["jsonPatches", "strategicMergePatches", "transformers"];
 
 /// Where projects keep the files that a helmfile names in `helmfiles` or `bases`.
-const FOLDERS: &[&str] = &["helmfile", "helmfile.d", "helmfiles", "releases"];
+const FOLDERS: &[&str] = &["helmfile", "helmfiles", "releases"];
 
 /// Whether helmfile may read a file: by itself, by `--file`, or as a part of another. Its `releases` tell the rest.
 /// Source: helmfile `docs/index.md`, "Templates" and "Environment".
@@ -25,7 +25,7 @@ pub fn is_helmfile(location: &str) -> bool {
     let (name, folder) = (path.next().unwrap_or(""), path.next().unwrap_or(""));
     let name = name.strip_suffix(".gotmpl").unwrap_or(name);
     let stem = name.strip_suffix(".yaml").or_else(|| name.strip_suffix(".yml"));
-    stem.is_some_and(|stem| stem.starts_with("helmfile") || FOLDERS.contains(&folder) && !stem.contains("values"))
+    folder.ends_with("helmfile.d") || stem.is_some_and(|stem| stem.starts_with("helmfile") || FOLDERS.contains(&folder))
 }
 
 /// The same text as YAML, with all places: what conditions are about is there in any case, and an expression is a text.
@@ -82,7 +82,7 @@ pub(super) fn releases(root: Node<'_>, written: &str, environments: &mut Vec<Str
     let named = root.get("environments").into_iter().flat_map(|entry| entry.value.entries());
     environments.extend(named.map(|entry| entry.key.to_owned()));
     let mut found: Vec<Release> = Vec::new();
-    for name in environments.iter().map(String::as_str).chain(environments.is_empty().then_some("default")) {
+    for name in environments.iter().map(|it| Some(it.as_str())).chain(environments.is_empty().then_some(None)) {
         let releases = root.get("releases").into_iter().flat_map(|entry| entry.value.items());
         for release in releases.filter_map(|item| release(root, item, written, name)) {
             if !found.contains(&release) {
@@ -93,7 +93,8 @@ pub(super) fn releases(root: Node<'_>, written: &str, environments: &mut Vec<Str
     found
 }
 
-fn release(root: Node<'_>, item: Node<'_>, written: &str, environment: &str) -> Option<Release> {
+/// Where the file names no `environment`, one that includes it may.
+fn release(root: Node<'_>, item: Node<'_>, written: &str, environment: Option<&str>) -> Option<Release> {
     let (inherited, unknown) = inherited(root, item);
     let entries: Vec<Entry<'_>> = inherited.into_iter().chain(item.entries()).collect();
     // Lists are joined, and of all else the release's own wins.
@@ -102,7 +103,7 @@ fn release(root: Node<'_>, item: Node<'_>, written: &str, environment: &str) -> 
     if one("installed").is_some_and(|it| it.value() == Value::Bool(false)) {
         return None;
     }
-    let mut known = Map::from_iter([("Environment".to_owned(), json!({ "Name": environment }))]);
+    let mut known = Map::from_iter([("Environment".to_owned(), json!({ "Name": environment.unwrap_or("default") }))]);
     let name = appsets::filled(one("name")?.as_str()?, &known);
     let namespace = one("namespace").and_then(Node::as_str).map(|it| appsets::filled(it, &known));
     known.insert("Release".to_owned(), json!({ "Name": name, "Namespace": namespace }));
@@ -116,6 +117,10 @@ fn release(root: Node<'_>, item: Node<'_>, written: &str, environment: &str) -> 
         if values.value() == Value::Mapping {
             release.inline.add(values, fill);
         } else if let Some(file) = way(Start::Beside, values) {
+            if is_optional && environment.is_none() && file.path.contains(".Environment.Name") {
+                release.lack_values(file.place, "helmfile, for the name of its environment");
+                continue;
+            }
             // An expression at the beginning has lost its braces, and may well name a file that is there.
             let is_optional = is_optional && !file.path.starts_with("__");
             release.file(Way { is_optional, ..filled(file, fill) }, "helmfile");
@@ -236,6 +241,12 @@ mod tests {
     fn a_template_of_another_file_may_have_any_values() {
         let release = all("helmfile-eu.yaml", "releases:\n- {name: web, chart: ./web, inherit: [{template: app}]}\n");
         assert_eq!(release[0].lacks[0].needs, "helmfile, for its inherited values");
+    }
+
+    #[test]
+    fn a_file_is_not_missing_for_an_environment_that_is_not_known() {
+        let text = "\u{feff}releases:\n- {name: web, chart: ./web, missingFileHandler: Warn, values: ['{{ .Environment.Name }}.yaml']}\n";
+        assert!(all("prod.helmfile.d/values.gotmpl", text)[0].is_uncounted);
     }
 
     #[test]

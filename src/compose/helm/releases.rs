@@ -118,7 +118,8 @@ pub fn orders_charts(api_version: &str, kind: &str) -> bool {
 pub fn releases(source: SourceId, location: &str, text: &str, repository: &Repository<'_>) -> Vec<Release> {
     let (mut found, mut environments) = (Vec::new(), Vec::new());
     let written = text;
-    let is_helmfile = is_helmfile(location) && text.lines().any(|line| line.starts_with("releases:"));
+    let is_helmfile =
+        is_helmfile(location) && text.contains("releases") && !text.lines().any(|line| line.starts_with("kind:"));
     let text = if is_helmfile { &helmfile::as_yaml(text) } else { text };
     for range in yaml::documents(text) {
         for tree in &yaml::parse(source, text, range).trees {

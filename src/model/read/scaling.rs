@@ -145,7 +145,8 @@ pub(super) fn vertical(object: &Fields<'_, '_>) -> VerticalAutoscaler {
 pub(super) fn flagger(object: &Fields<'_, '_>) -> Option<Flagger> {
     let spec = object.fields("spec", &CUSTOM)?;
     let scales_copy = spec.get("autoscalerRef").is_some_and(|it| it.node.at(&["primaryScalerReplicas"]).is_some());
-    Some(Flagger { target: target_ref(&spec, "targetRef", &CUSTOM)?, scales_copy })
+    let service = spec.fields("service", &CUSTOM).map_or_default(|it| it.text("name"));
+    Some(Flagger { target: target_ref(&spec, "targetRef", &CUSTOM)?, scales_copy, service })
 }
 
 /// A reference to a workload.

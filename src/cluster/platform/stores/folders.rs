@@ -76,7 +76,9 @@ impl Cluster<'_> {
         let is_aside = |own: &Mount| {
             !is_called_for_data(&own.path)
                 && !folders().any(|folder| is_within(folder, &own.path))
-                && mounts.clone().any(|other| is_called_for_data(&other.path) && !is_within(&other.path, &own.path))
+                && mounts.clone().any(|other| {
+                    is_called_for_data(&other.path) && is_kept(other) && !is_within(&other.path, &own.path)
+                })
         };
         let used = mounts.clone().find(|it| is_used(&it.path) && !holds_others(it) && !is_part(it) && !is_aside(it));
         let Some(mount) = used.or_else(|| mounts.next()) else {
@@ -229,6 +231,9 @@ pub(super) fn named_folders<'c>(
             _ => None,
         });
         folders.extend(joined.chain(next));
+    }
+    if folders.is_empty() && container.named_image().is_some_and(|image| image.contains("bitnami")) {
+        folders.extend(system.of_bitnami.iter().find_map(|name| value(name)));
     }
     folders.retain(|folder| folder.starts_with('/'));
     folders

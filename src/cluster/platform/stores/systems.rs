@@ -46,6 +46,8 @@ pub(super) struct System {
     #[serde(default)]
     pub(super) flags: Vec<String>,
     #[serde(default)]
+    pub(super) of_bitnami: Vec<String>,
+    #[serde(default)]
     pub(super) apart: Vec<String>,
     #[serde(default)]
     by_host: Vec<String>,
@@ -139,7 +141,9 @@ impl System {
         let is_told = |(flag, value): &(String, String)| pairs().any(|it| it == (Some(flag), Some(value)));
         let is_default = |(flag, _): &(String, String)| {
             container.parsed_image().is_some_and(|image| self.is_official(&image))
-                && container.words().all(|word| word.is_some_and(|it| it != flag && !it.contains(['/', '$', '.'])))
+                && container
+                    .words()
+                    .all(|word| word.is_some_and(|it| !it.starts_with(flag) && !it.contains(['/', '$', '.'])))
         };
         self.in_memory
             .split_first()
