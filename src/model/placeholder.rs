@@ -19,7 +19,7 @@ pub(crate) fn in_text(text: &str) -> bool {
             .any(|pair| matches!(pair, b"${" | b"$(" | b"{{" | b"[[" | b"<%" | b"<+" | b"%{" | b"#{" | b"%(" | b"%s"))
         || is_enclosed(text, '@', '@', |word| is_word(word) && !word.contains(' '))
         || is_enclosed(text, '%', '%', is_constant)
-        || is_enclosed(text, '#', '#', is_constant)
+        || is_enclosed(text, '#', '#', |word| is_constant(word.trim_start_matches('_')))
         || is_enclosed(text, '<', '>', is_word)
         || is_enclosed(text, '<', '>', |word| word.starts_with("path:"))
         || text.len() > 2 && text.starts_with('<') && text.ends_with('>')

@@ -23,7 +23,8 @@ struct Token {
 
 /// Whether a text may have one.
 pub(super) fn may_be_in(text: &str) -> bool {
-    memchr::memchr_iter(b'#', text.as_bytes()).any(|at| matches!(text.as_bytes().get(at + 1), Some(b'{' | b'A'..=b'Z')))
+    memchr::memchr_iter(b'#', text.as_bytes())
+        .any(|at| matches!(text.as_bytes().get(at + 1), Some(b'{' | b'A'..=b'Z' | b'_')))
 }
 
 /// Puts the tokens of a tree where their values are missing.
@@ -86,7 +87,7 @@ fn in_braces(comment: &str) -> Option<usize> {
 
 /// The same for one of capitals between hashes.
 fn in_hashes(comment: &str) -> Option<usize> {
-    let name = comment.trim_start_matches('#');
+    let name = comment.trim_start_matches('#').trim_start_matches('_');
     let rest = name.trim_start_matches(|it: char| matches!(it, 'A'..='Z' | '0'..='9' | '_' | '-'));
     (name.starts_with(|it: char| it.is_ascii_uppercase()) && rest.starts_with('#'))
         .then(|| comment.find(char::is_whitespace).unwrap_or(comment.len()))
