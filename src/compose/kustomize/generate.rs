@@ -238,7 +238,7 @@ pub(super) fn absorb<'s>(
             objects.push(new);
             return Err(help(
                 problem,
-                "write the name that it has in a base; or remove `behavior`, if it is meant to be a new one",
+                "write the name that it has in a base, whose `resources` have to name its file; or remove `behavior`, if it is meant to be a new one",
             ));
         }
         // It adds to what is not known, and is no object beside one of its name.

@@ -324,6 +324,10 @@ fn second_namespace(spare: &Object<'_>, kept: &Object<'_>, namespace: &Node<'_>,
     let namespaces = all.iter().filter(|object| object.kind() == "Namespace").count();
     let step = if namespaces > 2 {
         ONE_NAMESPACE.to_owned()
+    } else if ![&spare, &kept].iter().any(|it| namespace.as_str() == Some(it)) && all.iter().any(is_in_spare) {
+        format!(
+            "remove this line, or give `{kept}` and `{spare}` a kustomization each: it renames any Namespace that stays here"
+        )
     } else if namespace.as_str() != Some(&spare) && all.iter().any(is_in_spare) {
         format!(
             "put Namespace `{spare}`, and what is in it, into a kustomization of its own: this line moves all of it"
