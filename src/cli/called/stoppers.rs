@@ -20,6 +20,12 @@ pub(in crate::cli) fn stopper_of(manifest: &Path, workload: &str, stoppers: &dyn
 
 /// What the commands of a script scale, if the last one scales to no pod.
 fn stopped_by(script: &str) -> Option<String> {
+    let is_run = |line: &&str| {
+        !line.trim_start().starts_with('#')
+            && (!line.trim_start().starts_with("echo ") || line.contains(['|', ';', '&']))
+    };
+    let script =
+        &script.contains("--replicas").then(|| script.lines().filter(is_run).collect::<Vec<_>>().join("\n"))?;
     let (before, rest) = script.rsplit_once("--replicas")?;
     // An old ReplicaSet is scaled down for good.
     let mut words = before.rsplit('\n').next().unwrap_or("").split([' ', '/']);
@@ -62,6 +68,14 @@ fn may_mean(named: &str, workload: &str) -> bool {
 
 #[cfg(test)]
 mod tests {
+    #[test]
+    fn what_is_only_said_stops_nothing() {
+        assert_eq!(
+            super::stopped_by("# kubectl scale deploy/web --replicas=0\necho \"kubectl scale $A --replicas=0\""),
+            None
+        );
+    }
+
     #[test]
     fn a_variable_may_be_any_workload_unless_its_script_tells() {
         for (script, is_meant) in [

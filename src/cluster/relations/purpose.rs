@@ -324,6 +324,7 @@ mod tests {
     fn folders_tell_what_manifests_are_for() {
         for (path, purpose) in [
             ("deploy/web.yaml", Purpose::Use),
+            ("prod/graph-bkp/web.yaml", Purpose::Aside),
             ("deploy/develop2/web.yaml", Purpose::Trial),
             ("web.yaml", Purpose::Use),
             ("apps/template/web.yaml", Purpose::Aside),

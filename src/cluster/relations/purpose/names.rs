@@ -70,6 +70,7 @@ pub(super) const ASIDE: &[&str] = &[
     "archived",
     "attic",
     "bak",
+    "bkp",
     "deprecated",
     "disabled",
     "graveyard",
