@@ -479,6 +479,10 @@ impl Cluster<'_> {
     /// Takes over what holds where the manifests go.
     pub(crate) fn assume(&mut self, kubernetes: Version, thresholds: &Thresholds) {
         let before = self.has(Feature::NativeSleep);
+        // Whether pods keep apart depends on the version.
+        if kubernetes != self.kubernetes {
+            self.scattered = OnceLock::new();
+        }
         self.kubernetes = kubernetes;
         // What hooks do depends on it.
         if self.has(Feature::NativeSleep) != before {
