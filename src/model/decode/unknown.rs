@@ -196,6 +196,9 @@ fn is_missed(advice: &Advice, mapping: &Mapping, node: Node<'_>) -> bool {
         Advice::Move(_, (_, "spec")) if mapping.knows("labels") => {
             node.mapping_above().is_some_and(|above| above.get("spec").is_none())
         }
+        Advice::Move(_, (_, "name")) if mapping.knows("apiVersion") && mapping.knows("metadata") => {
+            ["name", "generateName"].iter().all(|key| node.at(&["metadata", key]).is_none())
+        }
         // A probe or a hook needs an action.
         Advice::Move(_, (_, "command" | "port"))
             if mapping.knows("httpGet") && ACTIONS.iter().all(|action| node.get(action).is_none()) =>
