@@ -116,6 +116,14 @@ fn a_part_of_a_helmfile_names_values_by_its_release() {
 }
 
 #[test]
+fn a_release_with_unknown_values_is_no_other_rendering() {
+    let Some((project, write)) = chart(3, false) else { return };
+    write("helmfile.yaml", "releases:\n- name: web\n  chart: charts/web\n  values: [web.yaml.gotmpl]\n");
+    let said = report(project.path(), &["--isolated"]).to_string();
+    assert!(said.contains("missing-prestop-delay") && !said.contains("other rendering"), "{said}");
+}
+
+#[test]
 fn an_autoscaler_beside_a_release_counts() {
     let Some((project, write)) = chart(2, true) else { return };
     write("apps/order.yaml", &release("  values: {replicas: 1}\n"));

@@ -157,8 +157,8 @@ impl Cluster<'_> {
         Some(MissedTarget::Name(target, *meant?))
     }
 
-    /// Whether a Service of a name stands beside a workload that has a Service or a budget of its own, and is for other pods: something
-    /// that is not read here makes them.
+    /// Whether a Service of a name stands beside a workload that has a Service or a budget of its own, and is for other
+    /// pods: something that is not read here makes them.
     fn serves_others(&self, name: &str, workload: WorkloadRef<'_>) -> bool {
         let named = self.lookup().named(name).iter().filter_map(|&id| self.object(id));
         let mut services = named
