@@ -48,13 +48,17 @@ pub struct Autoscaler {
 impl Autoscaler {
     /// Whether it only scales by the time of day.
     pub fn goes_by_clock(&self) -> bool {
-        !self.triggers.is_empty() && self.triggers.iter().all(|it| it.kind.known().is_some_and(|kind| kind == "cron"))
+        self.only_goes_by(&["cron"])
     }
 
     /// Whether all its triggers measure the CPU or the memory of its pods.
     pub fn goes_by_resources(&self) -> bool {
-        let is_of_pods = |it: &Trigger| it.kind.known().is_some_and(|kind| kind == "cpu" || kind == "memory");
-        !self.triggers.is_empty() && self.triggers.iter().all(is_of_pods)
+        self.only_goes_by(&["cpu", "memory"])
+    }
+
+    fn only_goes_by(&self, kinds: &[&str]) -> bool {
+        let is_of_those = |it: &Trigger| it.kind.known().is_some_and(|kind| kinds.contains(&kind.as_str()));
+        !self.triggers.is_empty() && self.triggers.iter().all(is_of_those)
     }
 }
 

@@ -24,13 +24,14 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         let from_packages = |call: &str| {
             format!("as `node_modules/.bin/NAME` in place of `{call} NAME`, once the image has it there{exec}")
         };
-        let how = match (manager, process.entry.command.get(1).map(String::as_str)) {
+        let verb = process.entry.command.get(1).map(String::as_str).filter(|word| FOR_PROGRAMS.contains(word));
+        let how = match (manager, verb) {
             ("npx" | "pnpx", _) => from_packages(manager),
             _ if runs_node(&process.entry.command) => {
                 let unless = if manager == "yarn" { ", unless Plug'n'Play finds its packages" } else { "" };
                 format!("by `node` without `{manager}`{exec}{unless}")
             }
-            (_, Some(word)) if FOR_PROGRAMS.contains(&word) => from_packages(&format!("{manager} {word}")),
+            (_, Some(word)) => from_packages(&format!("{manager} {word}")),
             _ => format!(
                 "by the command behind the script's name in `package.json`, such as {example}; programs of packages are in `node_modules/.bin/`, and a `pre` script no longer runs"
             ),
@@ -49,7 +50,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
             _ if may_pass => {
                 "; in this image, npm 10.8 and later pass the signal on to a script that is a single command"
             }
-            "npm" if !how.contains("NAME") && !runs_node(&process.entry.command) => {
+            "npm" if verb.is_none() && !runs_node(&process.entry.command) => {
                 "; with npm 10.9 or later, `exec` in front of the script's last command does it, too"
             }
             _ => "",

@@ -4,7 +4,7 @@ mod folders;
 mod systems;
 
 pub(in crate::cluster) use self::folders::is_within;
-use self::folders::{has_settings, made_of_others, named_folders};
+use self::folders::{has_settings, is_of_bitnami, made_of_others, named_folders};
 use self::systems::{System, is_set, system_by_image, system_of};
 use super::image::is_sidecar;
 use super::mounted::{Variable, value_of};
@@ -74,10 +74,7 @@ impl Store<'_> {
     /// Whether it could not write to a new disk, which belongs to root.
     pub fn lacks_volume_group(&self) -> bool {
         let container = self.container;
-        let by_image = || {
-            system_of(container).is_some_and(|it| it.rootless)
-                || container.named_image().is_some_and(|it| it.contains("bitnami"))
-        };
+        let by_image = || system_of(container).is_some_and(|it| it.rootless) || is_of_bitnami(container.container);
         container.workload.template.as_ref().is_some_and(|pod| !pod.spec.has_volume_group)
             && container.is_root.map_or_else(by_image, |is_root| !is_root)
     }

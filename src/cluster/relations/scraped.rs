@@ -217,9 +217,8 @@ impl Cluster<'_> {
                     .as_ref()
                     .is_some_and(|it| is_target(it) && monitor.targets.contains(it) && !self.is_called(service))
         };
-        let is_all_scraped = || service.object.metadata.annotations.value("prometheus.io/scrape") == Some("true");
         is_annotated(service, port)
-            || is_all_scraped() && is_of_exporter()
+            || asks_for_scrapes(service) && is_of_exporter()
             || self.monitors_of(service).any(is_meant)
             || self.leads_to_insiders(service, port)
     }
@@ -273,11 +272,15 @@ impl ContainerRef<'_> {
     }
 }
 
+fn asks_for_scrapes(service: Of<'_, Service>) -> bool {
+    service.object.metadata.annotations.value("prometheus.io/scrape") == Some("true")
+}
+
 /// Whether the annotations of a Service have Prometheus read one of its ports.
 fn is_annotated(service: Of<'_, Service>, port: &ServicePort) -> bool {
     let annotations = &service.object.metadata.annotations;
     let wanted = annotations.value("prometheus.io/port").and_then(|port| port.parse::<i64>().ok());
-    annotations.value("prometheus.io/scrape") == Some("true")
+    asks_for_scrapes(service)
         && wanted.is_some_and(|it| port.port.known() == Some(&it) || port.target_port() == Some(PortRef::Number(it)))
 }
 

@@ -6,7 +6,7 @@ use serde_json::{Map, json};
 
 use super::amended::{counts_pods, tells};
 use super::appsets;
-use super::releases::{Fill, Package, Release, Start, Way, blank, filled, str_of, way};
+use super::releases::{Fill, Package, Release, Start, Way, blank, filled, str_of, text_of, way};
 use super::template::{Kind, pieces};
 use crate::compose::Open;
 use crate::source::Span;
@@ -109,8 +109,7 @@ fn release(root: Node<'_>, item: Node<'_>, written: &str, environment: Option<&s
     known.insert("Release".to_owned(), json!({ "Name": name, "Namespace": namespace }));
     let fill: Fill<'_> = &|text| appsets::filled(text, &known);
     let mut release = Release::new(name, filled(way(Start::Beside, one("chart")?)?, fill));
-    let version = one("version").map_or("", |it| it.as_str().unwrap_or_else(|| it.text()));
-    release.package = package(&release.chart.path, fill(version));
+    release.package = package(&release.chart.path, fill(&text_of(one("version"))));
     let handler = one("missingFileHandler").and_then(Node::as_str).or_else(|| str_of(root, "missingFileHandler"));
     let is_optional = handler.is_some_and(|it| it != "Error");
     for values in items("values") {

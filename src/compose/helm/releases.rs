@@ -166,7 +166,7 @@ pub(super) fn of_argo(root: Node<'_>, fill: Fill<'_>) -> Vec<Release> {
         let is_optional = helm.and_then(|helm| helm.get("ignoreMissingValueFiles"));
         let is_optional = is_optional.is_some_and(|entry| entry.value.value() == Value::Bool(true));
         let mut release = Release::new(name_of(root), chart);
-        let said = |key| fill(&text_of(source, key));
+        let said = |key| fill(&text_of(source.at(&[key])));
         release.ask_registry(said("repoURL"), said("targetRevision"));
         release.given_name = fill(helm.and_then(|helm| str_of(helm, "releaseName")).unwrap_or(&release.name));
         for file in files {
@@ -225,7 +225,7 @@ fn of_flux(root: Node<'_>) -> Option<Release> {
         _ => return None,
     };
     let mut release = Release::new(name_of(root), way(of_chart, template.get("chart")?.value)?);
-    release.ask_registry(text_of(source, "name"), text_of(template, "version"));
+    release.ask_registry(text_of(source.at(&["name"])), text_of(template.at(&["version"])));
     if let Some(name) = str_of(spec, "releaseName") {
         name.clone_into(&mut release.given_name);
     } else if let Some(namespace) = str_of(spec, "targetNamespace") {
@@ -412,8 +412,8 @@ fn name_of(root: Node<'_>) -> String {
 }
 
 /// A field as a text, also where YAML takes it for a number, as it does `version: 1.2`.
-fn text_of(node: Node<'_>, key: &str) -> String {
-    node.at(&[key]).map_or("", |value| value.as_str().unwrap_or_else(|| value.text())).to_owned()
+pub(super) fn text_of(field: Option<Node<'_>>) -> String {
+    field.map_or("", |value| value.as_str().unwrap_or_else(|| value.text())).to_owned()
 }
 
 pub(super) fn str_of<'t>(node: Node<'t>, key: &str) -> Option<&'t str> {

@@ -156,21 +156,21 @@ pub(super) fn openshift_route(object: &Fields<'_, '_>) -> Route {
 pub(super) fn proxy_route(object: &Fields<'_, '_>) -> Route {
     let Some(spec) = object.fields("spec", &CUSTOM) else { return Route::default() };
     let rules = spec.each("routes", &CUSTOM);
-    let references = rules.iter().flat_map(|rule| rule.each("services", &CUSTOM));
+    let references: Vec<_> = rules.iter().flat_map(|rule| rule.each("services", &CUSTOM)).collect();
     // `api@internal` is Traefik's own.
-    let backends = references.filter_map(|it| service_reference(&it)).filter(|it| !it.service.contains('@')).collect();
+    let backends = references.iter().filter_map(service_reference).filter(|it| !it.service.contains('@')).collect();
     let matches = || rules.iter().filter_map(|rule| rule.get("match")?.node.as_str());
     let lists = matches().flat_map(|it| it.split("Host(").skip(1)).filter_map(|it| it.split(')').next());
     let named = lists.flat_map(|list| list.split(',')).map(|host| host.trim_matches([' ', '`', '"']));
     let own = spec.fields("virtualhost", &CUSTOM).and_then(|it| it.text("fqdn").known().cloned());
     let hosts = named.filter(|host| !placeholder::in_text(host)).map(str::to_owned).chain(own).collect();
-    let has_tls = |service: Fields<'_, '_>| {
+    let has_tls = |service: &Fields<'_, '_>| {
         let mut told = ["scheme", "protocol"].into_iter().filter_map(|key| service.get(key)?.node.as_str());
         told.any(|it| ["h2", "https", "tls"].contains(&it))
     };
     Route {
         backends,
-        speaks_tls: rules.iter().flat_map(|rule| rule.each("services", &CUSTOM)).any(has_tls),
+        speaks_tls: references.iter().any(has_tls),
         hosts,
         is_of_proxy: true,
         has_metrics: matches().any(|it| it.contains("`/metrics")),

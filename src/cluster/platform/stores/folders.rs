@@ -5,7 +5,7 @@ use super::{Data, Missed};
 use crate::cluster::platform::image::Image;
 use crate::cluster::platform::mounted::{Variable, value_of};
 use crate::cluster::{Cluster, ContainerRef, WorkloadRef};
-use crate::model::{EnvSource, EnvVar, Mount, Storage, Volume};
+use crate::model::{Container, EnvSource, EnvVar, Mount, Storage, Volume};
 
 /// Words in the paths of `/etc` that are no settings of a server.
 const OF_SYSTEM: &[&str] = &["cert", "group", "hosts", "passwd", "pki", "ssl", "time", "tls"];
@@ -232,11 +232,16 @@ pub(super) fn named_folders<'c>(
         });
         folders.extend(joined.chain(next));
     }
-    if folders.is_empty() && container.named_image().is_some_and(|image| image.contains("bitnami")) {
+    if folders.is_empty() && is_of_bitnami(container) {
         folders.extend(system.of_bitnami.iter().find_map(|name| value(name)));
     }
     folders.retain(|folder| folder.starts_with('/'));
     folders
+}
+
+/// Whether the image of a container is Bitnami's, in whatever registry.
+pub(super) fn is_of_bitnami(container: &Container) -> bool {
+    container.named_image().is_some_and(|image| image.contains("bitnami"))
 }
 
 /// The folder that MinIO is given, without a flag: `server /data/shop`.
