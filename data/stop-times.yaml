@@ -7,7 +7,7 @@
 # time         where it is told the time: `flags`, `variables`, and `keys` of its files with all that is above them
 # usual        how many seconds it waits where it is told nothing, and only then saves what is unfinished
 # delay        where it is told to wait before that time begins; no_delay  where that is switched off, by the value `is`
-# unless       where it is told not to wait at all, by the value `is`, which may be the `default`
+# unless       where it is told not to wait at all, by the value `is`, which may be the `default`; only  the reverse
 # profile      where it is told which parts of its files hold, and the `default`
 # profile_key  what stands in front of a key that is for the profile `*`
 # options      variables that hold flags; json  one that holds keys
@@ -97,6 +97,7 @@
 - name: Puma
   runs: [puma, rails server, rails s]
   time: {keys: [force_shutdown_after]}
+  only: {flags: [-w, --workers], variables: [WEB_CONCURRENCY], keys: [workers], is: "0", default: "0"}
   files: [puma.rb]
   folders: [./config]
   instead: [-C, --config]

@@ -20,6 +20,7 @@
 # begins_in   where those write to as long as nobody names a folder, in words
 # variables   variables of `env` that name another folder
 # flags       arguments that do
+# by_role     an argument, and the folder that it takes with that where nothing names one
 # of_bitnami  variables that do in Bitnami's images alone; the first counts, where nothing else names one
 # apart       settings with which, above 1, each server takes a folder of its own there
 # by_host     variables without which the official image calls the folder after its host, which is the pod
@@ -94,6 +95,7 @@
   bitnami: [/bitnami/mongodb]
   own_volume: {folder: /data/db}
   flags: [--dbpath]
+  by_role: [--configsvr, /data/configdb]
   solitary: true
   without: [mongosh, mongos, mongodump, mongoimport]
   source: https://www.oreilly.com/library/view/mongodb-the-definitive/9781449344795/ch20.html

@@ -66,6 +66,7 @@ pub use platform::starter::Starter;
 pub use platform::stores::{Data, Missed, Store};
 pub use relations::audience::{PublishedBy, TOLERATE_UNREADY};
 pub use relations::backends::LostPort;
+pub(crate) use relations::environments::may_run_the_same;
 pub use relations::exposure::Exposure;
 pub(crate) use relations::kustomize::is_kustomization;
 pub use relations::live::Moment;
@@ -79,8 +80,8 @@ pub use relations::ports::{PortUser, UnknownPort, are_at_odds, is_quoted_number,
 pub use relations::purpose::Purpose;
 pub(crate) use relations::purpose::{is_for_users, speaks_for};
 pub use relations::release::ReleaseLabel;
+pub(crate) use relations::reliance::OF_OTHERS;
 pub use relations::reliance::Reliance;
-pub(crate) use relations::reliance::{OF_OTHERS, may_run_the_same};
 pub use relations::scope::Distance;
 pub use relations::select::Match;
 pub use relations::server_side::ServerSideApplier;
@@ -107,11 +108,11 @@ use owner::Owner;
 use platform::process::Started;
 use relations::Relations;
 use relations::above::Above;
+use relations::environments::Namesakes;
 pub(crate) use relations::fellows::Absent;
 use relations::live::Dump;
 use relations::lookup::Lookup;
 pub(crate) use relations::purpose::{Purposes, are_other_places};
-use relations::reliance::Namesakes;
 use relations::scope::ByFolder;
 
 /// All objects of a run with their relations.

@@ -8,6 +8,7 @@ mod by_name;
 mod copied;
 pub(super) mod demand;
 pub(super) mod draft;
+pub(super) mod environments;
 pub(super) mod exposure;
 pub(super) mod fellows;
 pub(super) mod kustomize;

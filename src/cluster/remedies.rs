@@ -1,6 +1,7 @@
 //! What to change: the repairs that several rules want, in terms of the fields of a manifest.
 
 mod budgets;
+mod claims;
 pub(super) mod costly;
 pub(super) mod delays;
 mod dropped;
@@ -8,6 +9,7 @@ pub(super) mod evictions;
 mod exec;
 mod mended;
 pub(super) mod readiness;
+mod room;
 pub(super) mod selector;
 mod stalls;
 pub(super) mod updates;

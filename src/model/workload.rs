@@ -136,6 +136,8 @@ pub struct Strategy {
     pub shuns_old_pods: bool,
     /// Whether a DeploymentConfig has `pre`, `mid` or `post` among the settings of its type. No other type runs them.
     pub has_hooks: bool,
+    /// Whether a CloneSet never replaces its pods. Kruise then refuses `maxSurge`.
+    pub is_in_place_only: bool,
 }
 
 /// `rollingUpdate`, with the numbers of the kinds that have them flat (canary, CloneSet) read alike.

@@ -54,6 +54,30 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         .because(service.ports.first().map_or_else(|| service.object.title(), |port| port.place.span), "what it has");
         out.push(finding.about(route.subject()));
     }
+    out.extend(cluster.lost_pod_ports().map(|lost| of_openshift(&lost)));
+}
+
+/// No fix: whether the port speaks what the Route's `tls` has the router speak is not known.
+fn of_openshift(LostPort { route, service, port, meant, .. }: &LostPort<'_>) -> Finding {
+    let (asked, title) = (asked(&port.value), service.title());
+    let lacks = match port.value {
+        PortRef::Number(_) => format!("leads to no port {asked} of its pods"),
+        PortRef::Name(_) => format!("has no port {asked}"),
+    };
+    let target = meant.and_then(|meant| match (meant.name.known(), meant.target_port()) {
+        (Some(name), _) => Some(name.clone()),
+        (None, Some(PortRef::Number(number))) => Some(number.to_string()),
+        (None, _) => None,
+    });
+    let what = format!("a Route asks for the name of a port of {title}, or for the number on the pods");
+    Finding::at(port.place(), format!("clients of {} get errors in place of {title}, which {lacks}", route.title()))
+        .label(format!("no port {asked}"))
+        .help(match target {
+            Some(target) => format!("write `targetPort: {target}`, if that is the port that is meant: {what}"),
+            None => format!("name another port: {what}"),
+        })
+        .because(service.ports.first().map_or_else(|| service.object.title(), |port| port.place.span), "what it has")
+        .about(route.subject())
 }
 
 fn asked(port: &PortRef) -> String {

@@ -55,7 +55,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
             .label(format!("`{shell}` may stay in front of `{program}`"))
             .severity(Severity::Info),
         };
-        let advice = for_own_signal(&process, advice(&process, blocked));
+        let advice = advice(&process, blocked);
         let is_mild = cluster.serves_behind_shell(&process, blocked) || blocked == Blocked::BetweenRuns;
         let finding = if is_mild { finding.severity(Severity::Info) } else { finding };
         let (finding, advice) = match process.starter {
@@ -104,17 +104,14 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
     }
 }
 
-/// A `trap` has to name the signal that comes, and a server such as nginx has to get that one to finish its requests.
-fn for_own_signal(process: &Process<'_>, advice: String) -> String {
-    let Some(signal) = process.own_signal() else { return advice };
-    let advice = advice.replace(" TERM`", &format!(" {signal}`")).replace("pass SIGTERM", &format!("pass SIG{signal}"));
-    if process.is_abrupt() { advice.replace("'kill $!", &format!("'kill -{signal} $!")) } else { advice }
-}
-
 /// How the program gets the signal, and the script still does all that it did.
 fn advice(process: &Process<'_>, blocked: Blocked) -> String {
-    const BETWEEN: &str = "begin the script with `trap exit TERM` and write `& wait` behind its `sleep`";
-    const TO_ALL: &str = "let a `trap` pass SIGTERM on to what runs in the background, and `wait` for its end";
+    // A `trap` has to name the signal that comes, and a server such as nginx has to get that one to finish its requests.
+    let signal = process.own_signal().unwrap_or("TERM");
+    let kill =
+        process.own_signal().filter(|_| process.is_abrupt()).map_or("kill".to_owned(), |it| format!("kill -{it}"));
+    let between = format!("begin the script with `trap exit {signal}` and write `& wait` behind its `sleep`");
+    let to_all = format!("let a `trap` pass SIG{signal} on to what runs in the background, and `wait` for its end");
     if process.is_behind_su() && process.is_last() {
         return "`su` and `runuser` leave a program 2 s after SIGTERM, so start it by `exec gosu` or `exec setpriv`"
             .to_owned();
@@ -148,7 +145,7 @@ fn advice(process: &Process<'_>, blocked: Blocked) -> String {
         // Without a number it would also wait for those that nobody tells.
         let told = if process.is_beside_job() { " $!" } else { "" };
         format!(
-            "{first}begin the script with `trap 'kill $!; wait{told}; exit' TERM`, and write `& wait $!` behind {call}{braces}{pause}"
+            "{first}begin the script with `trap '{kill} $!; wait{told}; exit' {signal}`, and write `& wait $!` behind {call}{braces}{pause}"
         )
     };
     // What ends by itself would be started with growing pauses by the kubelet.
@@ -172,18 +169,17 @@ fn advice(process: &Process<'_>, blocked: Blocked) -> String {
             format!("let the `trap` wait as well: `{kill}; wait{told}`")
         }
         _ if process.has_job_before_loop() => {
-            "start the loop with `&`, and then the program that is in the background now by `exec`; if there are several, let a `trap` pass SIGTERM on to them, and `wait` for their end".to_owned()
+            format!("start the loop with `&`, and then the program that is in the background now by `exec`; if there are several, let a `trap` pass SIG{signal} on to them, and `wait` for their end")
         }
-        _ if blocked == Blocked::BetweenChores => format!("{BETWEEN}, or make it a CronJob"),
+        _ if blocked == Blocked::BetweenChores => format!("{between}, or make it a CronJob"),
         // `$!` is the last program of a pipeline.
         _ if process.only_feeds() => {
-            "begin the script with `trap 'kill $!; wait; exit' TERM`, and write `& wait $!` behind the whole pipeline"
-                .to_owned()
+            format!("begin the script with `trap '{kill} $!; wait; exit' {signal}`, and write `& wait $!` behind the whole pipeline")
         }
-        _ if process.is_one_of_several_jobs() => TO_ALL.to_owned(),
-        Frame::Script if process.is_beside_worker() => format!("start `{command}` with `&`, too; then {TO_ALL}"),
+        _ if process.is_one_of_several_jobs() => to_all,
+        Frame::Script if process.is_beside_worker() => format!("start `{command}` with `&`, too; then {to_all}"),
         _ if process.does_chores() && process.is_piped() => {
-            format!("if `{command}` soon ends by itself, {BETWEEN}; if it does not, {}", pass_on())
+            format!("if `{command}` soon ends by itself, {between}; if it does not, {}", pass_on())
         }
         _ if has_to_stay => pass_on(),
         Frame::Loop if process.is_piped() => pass_on(),
@@ -195,10 +191,10 @@ fn advice(process: &Process<'_>, blocked: Blocked) -> String {
             format!("let `{program}` run in the foreground, by `exec` at the end of the script")
         }
         Frame::Script if process.is_client() => {
-            "let a `trap` pass SIGTERM on to the program that does the work, and `wait` for that".to_owned()
+            format!("let a `trap` pass SIG{signal} on to the program that does the work, and `wait` for that")
         }
         Frame::Script if process.is_in_background() && (process.starter.is_some() || process.has_work_behind()) => {
-            TO_ALL.to_owned()
+            to_all
         }
         // With `exec`, the container would end with it.
         Frame::Script

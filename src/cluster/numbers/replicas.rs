@@ -190,7 +190,14 @@ impl Of<'_, Autoscaler> {
     pub(super) fn is_paused(&self) -> bool {
         let annotations = &self.object.metadata.annotations;
         let had_a_choice = self.max.known().is_none_or(|most| Some(most) != self.min.known());
-        annotations.get(PAUSED_AT).is_some() || annotations.value(PAUSED) == Some("true") && had_a_choice
+        annotations.get(PAUSED_AT).is_some() || self.is_stopped() && had_a_choice
+    }
+
+    /// Whether KEDA leaves the number as it is. It takes all for true that is not false.
+    /// Source: keda `apis/keda/v1alpha1/scaledobject_types.go`, `NeedToBePausedByAnnotation`.
+    pub(in crate::cluster) fn is_stopped(&self) -> bool {
+        let paused = self.object.metadata.annotations.value(PAUSED);
+        paused.is_some_and(|it| !["0", "f", "F", "false", "False", "FALSE"].contains(&it))
     }
 
     /// The fewest replicas while there are any.

@@ -70,6 +70,7 @@ impl Cluster<'_> {
                 .filter(|time| *time < LONGEST)?;
             let by_hook = |word: &String| self.hook_words(container).iter().any(|said| said.contains(word.as_str()));
             let waits = program.hook.as_ref().is_none_or(by_hook)
+                && program.only.as_ref().is_none_or(|it| reader.holds(it))
                 && !program.unless.as_ref().is_some_and(|it| reader.may_hold(it));
             let from_hook = program.hook.is_some();
             waits.then_some(StopTime { program: &program.name, time, place, elsewhere, from_hook, serves_on: false })

@@ -184,7 +184,8 @@ pub(in crate::cluster) fn is_helper(container: &Container, stopped: &str) -> boo
 }
 
 /// Whether the server of a container goes on after a signal that stops others: to SIGQUIT Java answers with a list of its
-/// threads, and to SIGUSR1 all but HAProxy with new files for their logs, a debugger or new settings.
+/// threads, and to SIGUSR1 all but HAProxy with new files for their logs, a debugger or new settings. nginx and Gunicorn heed
+/// SIGWINCH only as daemons.
 pub(in crate::cluster) fn outlives(container: &Container, signal: &str) -> bool {
     const JAVA: &[&str] = &["java", "jdk", "jre", "temurin", "corretto", "tomcat", "jetty"];
     match signal {
@@ -197,6 +198,7 @@ pub(in crate::cluster) fn outlives(container: &Container, signal: &str) -> bool 
                     .any(|variable| ["JAVA_", "SPRING_"].iter().any(|it| variable.name.starts_with(it)))
         }
         "USR1" => !is_there_for(container, "haproxy"),
+        "WINCH" => ["nginx", "openresty", "gunicorn"].iter().any(|server| is_there_for(container, server)),
         _ => false,
     }
 }

@@ -142,6 +142,37 @@ impl Cluster<'_> {
         })
     }
 
+    /// The Routes of OpenShift whose `targetPort` is neither the name of a port of their Service, nor a number that one leads to.
+    /// Source: openshift/router `pkg/router/template/template_helper.go`, `endpointsForAlias`.
+    pub fn lost_pod_ports(&self) -> impl Iterator<Item = LostPort<'_>> {
+        self.linked(&self.spoken_of.others, a_route).filter_map(|route| {
+            let (port, [backend]) = (route.body.pod_port.set()?, route.body.backends.as_slice()) else { return None };
+            let targets = self.linked(self.relations.routes.targets_of(route.id), a_service);
+            let mut targets = targets.filter(|service| self.share_namespace(service.object, route.object));
+            let service = targets.next().filter(|it| it.selector.is_some() && targets.next().is_none())?;
+            let ports = &service.body.ports;
+            // The router compares texts.
+            let number = match &port.value {
+                PortRef::Number(number) => Some(*number),
+                PortRef::Name(name) => name.parse().ok(),
+            };
+            let may_lead = |own: &ServicePort| match (own.target_port(), number) {
+                (_, None) => may_be(own, &port.value),
+                (Some(PortRef::Number(target)), Some(number)) => {
+                    target == number || own.name.is_unknown() || own.name.known() == Some(&number.to_string())
+                }
+                (Some(PortRef::Name(_)) | None, Some(_)) => true,
+            };
+            let is_certain = !ports.is_empty()
+                && !ports.iter().any(may_lead)
+                && self.is_only_service(route.object, service, &port.value)
+                && !self.has_canary(service.object, &backend.service);
+            let only = ports.first().filter(|_| ports.len() == 1);
+            let meant = ports.iter().find(|own| number.is_some() && own.port.known() == number.as_ref()).or(only);
+            is_certain.then_some(LostPort { route, service, port, meant, lacks: None, is_heard: false })
+        })
+    }
+
     /// Whether the pods of a Service declare a number, and none of the ports that it leads to.
     fn listen_beside(&self, service: Of<'_, Service>, port: &PortRef) -> bool {
         let containers = || self.workloads_of_service(service).flat_map(|workload| self.containers(workload));

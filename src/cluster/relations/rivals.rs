@@ -68,7 +68,6 @@ impl<'c> Of<'c, Autoscaler> {
     /// Whether a ScaledObject takes an existing HorizontalPodAutoscaler over, or does not scale at all for now.
     fn steps_back(&self) -> bool {
         let annotations = &self.object.metadata.annotations;
-        annotations.value("scaledobject.keda.sh/transfer-hpa-ownership") == Some("true")
-            || annotations.value("autoscaling.keda.sh/paused").is_some_and(|paused| paused != "false")
+        annotations.value("scaledobject.keda.sh/transfer-hpa-ownership") == Some("true") || self.is_stopped()
     }
 }

@@ -1,11 +1,7 @@
 //! How an update gets past what is in its way, or leaves a pod that answers.
 
-use crate::cluster::relations::select::{Match, matches};
-use crate::cluster::{
-    Cluster, Need, Obstacle, Of, RolloutNumbers, ServerSideApplier, StrategyKind, Twice, WorkloadRef,
-};
-use crate::finding::Subject;
-use crate::model::{Amount, Body, Object, PodTemplate, WorkloadKind, kubectl, resource};
+use crate::cluster::{Cluster, Need, Obstacle, RolloutNumbers, ServerSideApplier, StrategyKind, Twice, WorkloadRef};
+use crate::model::{Amount, WorkloadKind, kubectl, resource};
 use crate::repair::Repair;
 
 /// How an update takes a pod before it starts another one.
@@ -154,7 +150,7 @@ impl Cluster<'_> {
     }
 
     /// How an update lets the old pod go before a new one starts, and what else there is to say.
-    fn stop_first_advice(&self, workload: WorkloadRef<'_>, after: &str) -> String {
+    pub(super) fn stop_first_advice(&self, workload: WorkloadRef<'_>, after: &str) -> String {
         // `Recreate` would stop all that an autoscaler has started.
         let may_be_many = self.most_replicas(workload).is_some_and(|(most, _)| most > 1)
             && self.obstacles(workload).iter().all(Obstacle::is_of_each_pod);
@@ -197,69 +193,6 @@ impl Cluster<'_> {
         } else {
             raise
         }
-    }
-
-    /// What to do where several pods want one claim.
-    pub fn claim_advice(&self, workload: WorkloadRef<'_>, pods: i64) -> String {
-        if pods == 1 {
-            let other = self
-                .other_users(workload)
-                .find(|(_, other)| other.is_long_running() && self.replicas_of(*other).lowest != Some(0));
-            let why = if self.held_claims(workload).any(|held| held.by_pod) {
-                ": one volume has one writer"
-            } else {
-                ": one volume has one writer; in a cluster of one node, leave it if the program bears a second one"
-            };
-            return other.map_or_else(
-                || self.stop_first_advice(workload, why),
-                |(claim, other)| shared_claim_advice(claim, other),
-            );
-        }
-        // The API server refuses other access modes for a claim that exists.
-        let shared = "copy the files to a new claim with ReadWriteMany, of a storage class for shared files";
-        if let Some((_, why)) = self.sign_of_state(workload) {
-            format!(
-                "run one pod that stops before the next one starts, since {why}; only if its pods can share their files, {shared}"
-            )
-        } else if self.other_users(workload).next().is_some() {
-            format!("{shared}, as others mount the old one, too")
-        } else if workload.is_stateful() {
-            format!(
-                "if its pods can share them, {shared}; else to one per pod by `volumeClaimTemplates`, for which it has to be created anew"
-            )
-        } else {
-            format!("if its pods can share them, {shared}; else into a StatefulSet with a claim per pod")
-        }
-    }
-
-    /// What to do about the only pod of a workload, if one that is applied beside it mounts one of its claims. `is_for_one_node`
-    /// tells that of those that come with the other one.
-    pub(crate) fn claim_advice_beside(
-        &self,
-        subject: Subject,
-        other: &Object,
-        is_for_one_node: impl Fn(&str) -> bool,
-    ) -> Option<String> {
-        let workload = self.workload(subject.object()?).filter(|it| self.fixed_replicas(*it) == Some(1))?;
-        let Body::Workload(body) = &other.body else { return None };
-        let other = Of { id: 0, object: other, body: body.as_ref() };
-        let runs = other.is_long_running() && body.replicas.known() != Some(&0);
-        let (ours, theirs) = (&self.template_of(workload)?.spec, &body.template.as_ref().filter(|_| runs)?.spec);
-        let is_held = |name: &str| self.held_claims(workload).any(|it| !it.by_pod && it.claim.object.name() == name);
-        let claim = ours.claims.iter().filter_map(|it| it.name.known()).find(|name| {
-            theirs.claims.iter().any(|it| it.name.known() == Some(name)) && (is_held(name) || is_for_one_node(name))
-        })?;
-        Some(shared_claim_advice(claim, other))
-    }
-
-    /// The claims that a workload holds for its node, each with another workload that mounts it. One of the same name is a variant of it.
-    fn other_users<'c>(&'c self, workload: WorkloadRef<'c>) -> impl Iterator<Item = (&'c str, WorkloadRef<'c>)> {
-        let users = self.held_claims(workload).filter(|held| !held.by_pod).flat_map(|held| {
-            self.relations.claims.sources_of(held.claim.id).iter().map(move |id| (held.claim.object.name(), *id))
-        });
-        users
-            .filter_map(|(claim, id)| Some((claim, self.workload(id)?)))
-            .filter(move |(_, user)| user.object.name() != workload.object.name())
     }
 
     /// How an update that stops all pods first would leave some, if that may be.
@@ -354,71 +287,6 @@ impl Cluster<'_> {
             || self.has_only_leader_ready(workload)
     }
 
-    /// Whether something may be in the way of one pod more than a workload has.
-    pub fn may_lack_room(&self, workload: WorkloadRef<'_>) -> bool {
-        // A placeholder may come to the network of the node, or to the pods' own label in an anti-affinity.
-        let is_open = |template: &PodTemplate| {
-            let spec = &template.spec;
-            let mut selectors = spec.affinity.anti_required.iter().filter_map(|term| term.selector.as_ref());
-            spec.host_network.is_unknown()
-                || selectors.any(|selector| matches(selector, &template.labels) == Match::Unknown)
-        };
-        self.has_device(workload)
-            || self.may_need_turns(workload)
-            || self.is_under_quota(workload)
-            || self.may_find_no_node(workload)
-            || self.counts_on_domains(workload)
-            || self.template_of(workload).is_some_and(is_open)
-    }
-
-    /// The same, or the new pod may not be where an old one is.
-    pub fn may_not_surge(&self, workload: WorkloadRef<'_>) -> bool {
-        self.may_lack_room(workload)
-            || self.keeps_apart(workload).is_some()
-            || self.files_of_agent(workload).is_some()
-            || self.listens_on_node(workload)
-    }
-
-    /// Whether no node may take a pod beside those that a workload has.
-    pub(in crate::cluster) fn may_find_no_node(&self, workload: WorkloadRef<'_>) -> bool {
-        self.may_fill_its_node(workload)
-            || self.may_shun_old_pods(workload)
-            || self.competes_for_nodes(workload)
-            || self.counts_closed_domains(workload)
-            // A tainted node counts with none, so that no other one takes a second pod.
-            || self.constraints_over_drained_nodes(workload).next().is_some()
-    }
-
-    /// Whether one pod takes so much memory or so many cores that a node may have no room for another, or is the only one on
-    /// nodes that are called after it, and so are as large as it needs.
-    fn may_fill_its_node(&self, workload: WorkloadRef<'_>) -> bool {
-        // Several pods may be one on each node. Half of a usual one is 2 cores, or 8 GiB; a DaemonSet has to fit the smallest.
-        let is_alone = self.may_be_one_pod(workload) || self.replicas_of(workload).lowest == Some(1);
-        // Nodes that are reserved for some pods are hardly larger than these need.
-        let has_reserved_nodes = self.template_of(workload).is_some_and(|PodTemplate { spec, .. }| {
-            spec.node_values().any(|pool| spec.tolerations.iter().any(|it| it.value == *pool))
-        });
-        let (cores, gibibytes): (i64, i64) = if is_alone && !has_reserved_nodes {
-            (16, 16)
-        } else if workload.is_per_node() {
-            (1, 4)
-        } else {
-            (2, 8)
-        };
-        let has_own_nodes = || {
-            let mut pools = self.template_of(workload).into_iter().flat_map(|it| it.spec.node_values());
-            let is_called_so = |pool: &String| format!("{}-", workload.object.name()).starts_with(&format!("{pool}-"));
-            pools.any(is_called_so) && self.may_be_one_pod(workload)
-        };
-        let mut requests = self.containers(workload).flat_map(|container| &container.container.requests);
-        requests.any(|request| match &*request.resource {
-            "cpu" => request.thousandths >= cores * 1000,
-            "memory" => request.thousandths >= (gibibytes << 30) * 1000 || has_own_nodes(),
-            // A node sets aside as many as its pods need.
-            other => other.starts_with("hugepages-") && request.thousandths > 0,
-        }) || self.containers(workload).any(|it| it.has_unknown_resources) && has_own_nodes()
-    }
-
     /// How a rolling update that may stop all pods leaves one: in words, and as a change.
     pub fn keep_one(&self, workload: WorkloadRef<'_>, numbers: &RolloutNumbers) -> (String, Option<Repair>) {
         let alone = numbers.replicas == 1;
@@ -435,9 +303,9 @@ impl Cluster<'_> {
         };
         match self.may_run_twice(workload).obstacle() {
             _ if alone && self.places_for(workload) == Some(1) => (NO_PLACE.to_owned(), None),
-            // Kruise refuses `maxSurge` with that type.
-            None if alone && workload.strategy.kind.known().is_some_and(|kind| kind == "InPlaceOnly") => {
-                ("if two pods may run at once, set `replicas: 2` and `maxUnavailable: 1`".to_owned(), None)
+            None if alone && workload.strategy.is_in_place_only => {
+                let field = self.autoscalers_of(workload).next().map_or("replicas", |it| it.minimum_field().1);
+                (format!("if two pods may run at once, set `{field}: 2` and `maxUnavailable: 1`"), None)
             }
             // The update would wait for a second one to be Ready.
             _ if !alone && self.may_have_one_ready(workload) => {
@@ -501,13 +369,5 @@ impl Cluster<'_> {
 pub(crate) fn after_saving(step: &str) -> String {
     format!(
         "first save the data outside of the pod, by a dump or a snapshot to load afterwards, for the change deletes them with it; then {step}"
-    )
-}
-
-/// With the old pod gone, the new one would still wait for the node of the other.
-fn shared_claim_advice(claim: &str, other: WorkloadRef<'_>) -> String {
-    format!(
-        "{} mounts `{claim}`, too, so that it does not help to stop the old pod first: move the files to a `ReadWriteMany` claim, or, if they share none, give each a claim of its own; a required `podAffinity` to a label of both keeps them on one node, but after a drain they may wait five minutes for it",
-        other.title()
     )
 }

@@ -51,7 +51,7 @@ pub(super) fn workload(kind: WorkloadKind, object: &Fields<'_, '_>, metadata: &M
         }
         WorkloadKind::KnativeService => (template(&spec).map(with_names), None, None),
         WorkloadKind::Rollout => (template(&spec).map(|it| with_passing_labels(it, &strategy.read)), None, None),
-        WorkloadKind::StatefulSet => {
+        WorkloadKind::StatefulSet | WorkloadKind::AdvancedStatefulSet | WorkloadKind::CloneSet => {
             (template(&spec).map(|template| with_own_claims(template, &claim_names(&spec))), None, None)
         }
         _ => (template(&spec), None, None),
@@ -135,7 +135,7 @@ fn claim_names(spec: &Fields<'_, '_>) -> Vec<Field<String>> {
     names
 }
 
-/// The pods of a StatefulSet get the claims of its templates in place of volumes with the same names.
+/// The pods of a StatefulSet get the claims of its templates in place of volumes with the same names, as do those of Kruise.
 /// Source: kubernetes `pkg/controller/statefulset/stateful_set_utils.go`, `updateStorage`.
 fn with_own_claims(mut template: PodTemplate, names: &[Field<String>]) -> PodTemplate {
     let spec = &mut template.spec;
@@ -261,6 +261,9 @@ fn strategy<'r, 't>(kind: WorkloadKind, spec: &Fields<'r, 't>) -> Read<'r, 't> {
     // OpenKruise had a CloneSet's numbers in the strategy itself before v1beta1.
     let flat = (kind == WorkloadKind::CloneSet).then(|| rolling(&fields));
     let rolling = nested.as_ref().map(rolling).or(flat);
+    let is_in_place = |fields: &Fields<'_, '_>, key| fields.text(key).known().is_some_and(|it| it == "InPlaceOnly");
+    let is_in_place_only = kind == WorkloadKind::CloneSet
+        && (is_in_place(&fields, "type") || nested.as_ref().is_some_and(|it| is_in_place(it, "podUpdatePolicy")));
     let read = Strategy {
         block: Some(fields.place()),
         kind: fields.filled("type"),
@@ -272,6 +275,7 @@ fn strategy<'r, 't>(kind: WorkloadKind, spec: &Fields<'r, 't>) -> Read<'r, 't> {
         passing_labels: if of_rollout { passing_labels(&fields) } else { Vec::new() },
         shuns_old_pods: of_rollout && shuns_old_pods(&fields),
         has_hooks: kind == WorkloadKind::DeploymentConfig && has_hooks(&fields),
+        is_in_place_only,
     };
     Read { read, fields: Some(fields) }
 }

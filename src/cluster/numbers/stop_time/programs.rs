@@ -24,6 +24,7 @@ pub(super) struct Program {
     pub(super) delay: Option<Setting>,
     pub(super) no_delay: Option<Setting>,
     pub(super) unless: Option<Setting>,
+    pub(super) only: Option<Setting>,
     pub(super) profile: Option<Setting>,
     pub(super) profile_key: Option<String>,
     pub(super) options: Vec<String>,

@@ -55,7 +55,8 @@ impl<'r> Reader<'r> {
         self.holds(setting) || self.read(setting).is_some_and(|written| written.text.is_empty())
     }
 
-    fn holds(&self, setting: &Setting) -> bool {
+    /// Whether it certainly has that value.
+    pub(super) fn holds(&self, setting: &Setting) -> bool {
         let value = self.read(setting).map(|written| written.text).or_else(|| setting.default.clone());
         value.zip(setting.is.as_ref()).is_some_and(|(value, is)| value.eq_ignore_ascii_case(is))
     }

@@ -198,7 +198,7 @@ fn named_elsewhere<'c>(
 ) -> Option<Missed<'c>> {
     let (variable, folder) = system.variables.iter().find_map(|name| Some((name, value_of(variables, name)?)))?;
     // Bitnami's images link their folders to one another.
-    container.named_image().filter(|image| !image.contains("bitnami"))?;
+    container.named_image().filter(|_| !is_of_bitnami(container.container))?;
     let home = system.own_volume.as_ref().map(|own| &own.folder).or(system.folders.first())?;
     let mount = container.container.mounts.iter().find(|it| it.path.trim_end_matches('/') == home && !it.read_only)?;
     let volume = volumes.iter().find(|volume| volume.name.known() == mount.volume.as_ref());
@@ -218,7 +218,7 @@ fn named_elsewhere<'c>(
 /// The folders that a container's variables and flags name.
 pub(super) fn named_folders<'c>(
     container: ContainerRef<'c>,
-    system: &System,
+    system: &'c System,
     value: impl Fn(&str) -> Option<&'c str>,
 ) -> Vec<&'c str> {
     let container = container.container;
@@ -234,6 +234,11 @@ pub(super) fn named_folders<'c>(
     }
     if folders.is_empty() && is_of_bitnami(container) {
         folders.extend(system.of_bitnami.iter().find_map(|name| value(name)));
+    }
+    let has_file = words.iter().any(|word| *word == "-f" || word.split('=').next() == Some("--config"));
+    if folders.is_empty() && !has_file && !is_of_bitnami(container) {
+        folders
+            .extend(system.by_role.iter().filter(|(role, _)| words.contains(&role.as_str())).map(|it| it.1.as_str()));
     }
     folders.retain(|folder| folder.starts_with('/'));
     folders

@@ -59,6 +59,7 @@ pub(super) struct System {
     pub(super) standby: Option<String>,
     #[serde(default)]
     pub(super) expendable: bool,
+    pub(super) by_role: Option<(String, String)>,
     pub(super) copy: Option<String>,
     pub(super) copier: Option<String>,
     #[serde(default)]
