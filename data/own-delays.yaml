@@ -53,6 +53,7 @@
 - {image: "*tektoncd/pipeline/cmd/webhook", source: "https://github.com/knative/pkg/blob/main/webhook/webhook.go; https://github.com/knative/pkg/blob/main/network/handlers/drain.go"}
 - {image: "*tektoncd/pipeline/webhook-*", source: "https://github.com/tektoncd/pipeline/blob/main/cmd/webhook/main.go (its releases on ghcr.io end in a hash)"}
 - {image: "*tektoncd/triggers/webhook-*", source: "https://github.com/tektoncd/triggers/blob/main/cmd/webhook/main.go (its releases on ghcr.io end in a hash)"}
+- {image: "*sigstore/policy-controller/policy-controller", source: "https://github.com/sigstore/policy-controller/blob/main/cmd/webhook/main.go"}
 # Knative's activator sleeps after SIGTERM before it closes its servers.
 - {image: "*knative.dev/serving/cmd/activator", source: "https://github.com/knative/serving/blob/main/cmd/activator/main.go"}
 - {image: "*knative-serving-activator", source: "https://github.com/knative/serving/blob/main/cmd/activator/main.go"}

@@ -15,6 +15,7 @@
 # instead      flags and variables that name a file in place of these; paths  variables that name files or folders
 # renamed      where it is told what stands in place of the `default` in the names of these
 # hook         it begins to stop, and waits so long, when the preStop hook tells it by this word; else the time does not matter
+# quiet        a word by which the hook has it take no more work, so that its time begins there
 # spelling     of names: `any-case`; `relaxed`, where `.`, `-` and `_` do not matter either; exact, if nothing is said
 # unit         of a number without one: `ms`; seconds, if nothing is said; whole  it reads nothing but such a number
 #
@@ -93,6 +94,7 @@
   runs: [celery]
   time: {flags: [--time-limit]}
   unless: {variables: [REMAP_SIGTERM], is: SIGQUIT}
+  quiet: cancel_consumer
   source: https://docs.celeryq.dev/en/stable/userguide/workers.html#stopping-the-worker
 - name: Puma
   runs: [puma, rails server, rails s]
@@ -118,7 +120,7 @@
   hook: ldm
   source: https://github.com/nats-io/nats-server/blob/v2.11.0/server/signal.go
 - name: CoreDNS
-  runs: [coredns, mirrored-coredns-coredns]
+  runs: [coredns, hardened-coredns, mirrored-coredns-coredns]
   time: {keys: [lameduck]}
   files: [Corefile]
   folders: [.]

@@ -208,6 +208,8 @@ pub struct Cluster<'o> {
     above: Above,
     /// How Argo CD is certainly told to apply a workload.
     own_syncs: HashMap<u32, Vec<ArgoSync>>,
+    /// The workloads in plain files that Flux is not told of.
+    beside_flux: HashSet<u32>,
     /// Made when first asked for, as these are.
     workloads_by_folder: OnceLock<ByFolder>,
     by_place: OnceLock<Vec<u32>>,
@@ -358,6 +360,7 @@ impl<'o> Cluster<'o> {
             above: Above::default(),
             owner: Owner::default(),
             own_syncs: HashMap::default(),
+            beside_flux: HashSet::default(),
             mislabelled: OnceLock::new(),
             scaled_later: OnceLock::new(),
             monitors: OnceLock::new(),

@@ -166,10 +166,12 @@ impl<'f> Project<'f> {
             cluster.put_aside(|id| folder(id).is_some_and(|folder| worlds.is_left_over(folder)));
         }
         let appliers = worlds.map_or(&[][..], |worlds| &worlds.appliers);
+        let folder =
+            |object: &Object| by_id.get(object.span.source.0 as usize)?.map(|file| folder_of(file.source.location()));
+        if let Some(worlds) = worlds.filter(|_| cluster.is_for_flux()) {
+            cluster.leave_out_flux_for(|object| folder(object).is_some_and(|folder| worlds.is_outside_of_flux(folder)));
+        }
         if !appliers.is_empty() {
-            let folder = |object: &Object| {
-                by_id.get(object.span.source.0 as usize)?.map(|file| folder_of(file.source.location()))
-            };
             let special = Applier::unless_usual(appliers);
             cluster.leave_scales(|object| folder(object).is_some_and(|folder| keep_written(special, folder, object)));
             cluster.sync_as(special.is_empty(), |object| {

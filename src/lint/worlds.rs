@@ -207,8 +207,12 @@ impl Worlds {
 
     /// Whether somebody else applies a folder than Flux, which is told of others.
     pub(super) fn is_beside_flux(&self, world: &World) -> bool {
-        let is_below = |folder: &str| up_from(folder).any(|top| self.by_flux.contains(top));
-        !self.by_flux.is_empty() && world.folder.as_deref().is_some_and(|folder| !is_below(folder))
+        world.folder.as_deref().is_some_and(|folder| self.is_outside_of_flux(folder))
+    }
+
+    /// The same for a folder that need not be built.
+    pub(super) fn is_outside_of_flux(&self, folder: &str) -> bool {
+        !self.by_flux.is_empty() && !up_from(folder).any(|top| self.by_flux.contains(top))
     }
 
     /// Whether there are folders that nobody applies.

@@ -66,6 +66,8 @@ pub struct Expression {
     pub key: Field<String>,
     /// `In`, `NotIn`, `Exists`, `DoesNotExist`.
     pub operator: Field<Operator>,
+    /// The operator as it is written, if it is none of these.
+    pub other_operator: Option<Spanned<String>>,
     /// The values.
     pub values: Vec<Field<String>>,
     /// The expression's place.

@@ -25,6 +25,9 @@ fn without(cluster: &Cluster, store: Store<'_>, place: Option<Span>) -> Finding 
     };
     let by_stateful_set = "in a StatefulSet by `volumeClaimTemplates`";
     let help = match workload.kind {
+        _ if place.is_none() && store.has_claims_at_hand() => {
+            "keep them on a claim of its `volumeClaimTemplates`, which no container mounts".to_owned()
+        }
         _ if cluster.strategy_of(workload) == StrategyKind::Recreate => "keep them on a claim".to_owned(),
         // Otherwise the new pod starts on the data of the old one before that has stopped.
         WorkloadKind::Deployment | WorkloadKind::DeploymentConfig => {

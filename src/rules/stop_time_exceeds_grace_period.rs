@@ -9,7 +9,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         let ends = cluster.stops_after(container, &stop);
         let begins = ends.saturating_sub(stop.time);
         // A hook that takes all of it, and a grace period of 0 or less, are defects of their own.
-        let fits = ends < grace.duration() || ends == grace.duration() && !stop.serves_on;
+        let fits = ends < grace.duration() || ends == grace.duration() && !stop.serves_on && !stop.saves_last;
         if fits || begins >= grace.duration() || grace.written.is_some_and(|written| written <= 0) {
             continue;
         }
@@ -20,8 +20,10 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         let message = if stop.serves_on {
             format!("container `{name}` is told to serve for {time} after SIGTERM, but is killed after {left}")
         } else {
+            let unsaved =
+                if stop.saves_last { ", before it has put unfinished jobs back into their queue" } else { "" };
             format!(
-                "{} in container `{name}` may take {time} to finish its work, but is killed after {left}",
+                "{} in container `{name}` may take {time} to finish its work, but is killed after {left}{unsaved}",
                 stop.program
             )
         };

@@ -187,7 +187,7 @@ impl Of<'_, Autoscaler> {
     }
 
     /// Whether it is told to hold a fixed number of replicas.
-    pub(super) fn is_paused(&self) -> bool {
+    pub(in crate::cluster) fn is_paused(&self) -> bool {
         let annotations = &self.object.metadata.annotations;
         let had_a_choice = self.max.known().is_none_or(|most| Some(most) != self.min.known());
         annotations.get(PAUSED_AT).is_some() || self.is_stopped() && had_a_choice

@@ -210,7 +210,7 @@ impl WorkloadRef<'_> {
 }
 
 /// Source: kubernetes `pkg/apis/apps/v1/defaults.go`; argo-rollouts `utils/defaults/defaults.go`.
-const DEFAULT_PROGRESS_DEADLINE: i64 = 600;
+pub(in crate::cluster) const DEFAULT_PROGRESS_DEADLINE: i64 = 600;
 /// Source: kubernetes `pkg/controller/deployment/util/deployment_util.go`, `HasProgressDeadline`: no deadline.
 const NO_PROGRESS_DEADLINE: i64 = i32::MAX as i64;
 

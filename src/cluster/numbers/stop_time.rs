@@ -38,6 +38,8 @@ pub struct StopTime<'c> {
     pub from_hook: bool,
     /// Whether it takes new work all that time, and finishes it only then.
     pub serves_on: bool,
+    /// Whether it puts what is unfinished back into its queue only after that time.
+    pub saves_last: bool,
 }
 
 impl Cluster<'_> {
@@ -72,8 +74,9 @@ impl Cluster<'_> {
             let waits = program.hook.as_ref().is_none_or(by_hook)
                 && program.only.as_ref().is_none_or(|it| reader.holds(it))
                 && !program.unless.as_ref().is_some_and(|it| reader.may_hold(it));
-            let from_hook = program.hook.is_some();
-            waits.then_some(StopTime { program: &program.name, time, place, elsewhere, from_hook, serves_on: false })
+            let from_hook = program.hook.is_some() || program.quiet.as_ref().is_some_and(by_hook);
+            let (program, saves_last) = (&program.name, program.usual.is_some());
+            waits.then_some(StopTime { program, time, place, elsewhere, from_hook, serves_on: false, saves_last })
         });
         let drains = || {
             let is_longest = |(time, _): &(Duration, Span)| own_delays(container).all(|(delay, _)| delay <= *time);
@@ -87,6 +90,7 @@ impl Cluster<'_> {
                 elsewhere: false,
                 from_hook: false,
                 serves_on: false,
+                saves_last: false,
             })
         };
         finishes.or_else(drains).or_else(|| {
@@ -94,8 +98,33 @@ impl Cluster<'_> {
             let (time, place) = own_delays(container).max_by_key(|(time, _)| *time)?;
             let counts = !time.is_zero() && time < LONGEST && !is_sidecar(container.container);
             let program = "the program";
-            counts.then_some(StopTime { program, time, place, elsewhere: false, from_hook: false, serves_on: true })
+            counts.then_some(StopTime {
+                program,
+                time,
+                place,
+                elsewhere: false,
+                from_hook: false,
+                serves_on: true,
+                saves_last: false,
+            })
         })
+    }
+
+    /// Whether a container is given the name of a time to stop in, wherever and whether or not its program reads it there.
+    pub(in crate::cluster) fn names_stop_time(&self, container: ContainerRef<'_>) -> bool {
+        /// From so many letters on, a name means nothing else.
+        const TELLING: usize = 12;
+        let variables = self.written_variables(container);
+        let options = container.container.words().flatten().filter(|word| word.starts_with("--"));
+        let is_called_so = variables.iter().map(|it| it.name).chain(options).map(str::to_ascii_lowercase).any(|name| {
+            let has = |words: &[&str]| words.iter().any(|word| name.contains(word));
+            has(&["shutdown", "drain"]) && has(&["timeout", "grace"])
+        });
+        let names = || {
+            let all = PROGRAMS.iter().flat_map(|program| program.time.flags.iter().chain(&program.time.keys));
+            all.filter_map(|name| name.rsplit('.').next()).filter(|name| name.len() >= TELLING)
+        };
+        is_called_so || self.texts_of(container).iter().any(|(_, text)| names().any(|name| text.contains(name)))
     }
 
     /// Whether a container with another image gets the variable at a place, too.

@@ -1,5 +1,6 @@
 //! What keeps a new pod from running beside an old one.
 
+use super::rollout::DEFAULT_PROGRESS_DEADLINE;
 use super::twice::{MOST_USERS, is_of_system};
 use crate::cluster::platform::stores::Data;
 use crate::cluster::relations::select::{Match, matches};
@@ -88,14 +89,16 @@ impl Cluster<'_> {
         spec.volumes.iter().find(is_of_node).map(|volume| volume.place.place())
     }
 
-    /// Whether a workload's volumes only hold what is elsewhere, too: in a bucket, or with the servers that a Sentinel watches.
+    /// Whether a workload's volumes only hold what is elsewhere, too: in a bucket, behind a cache, or with the servers that a Sentinel watches.
     /// Source: <https://thanos.io/tip/thanos/storage.md/>, <https://grafana.com/docs/loki/latest/get-started/deployment-modes/>
     pub fn keeps_only_copies(&self, workload: WorkloadRef<'_>) -> bool {
         const OF_LOKI: &[&str] = &["-target=backend", "-target=index-gateway", "-target=read"];
         let has_bucket = |word: &str| word.starts_with("--objstore.config") || OF_LOKI.contains(&word);
         let watches = |word: &str| matches!(word, "--sentinel" | "redis-sentinel" | "valkey-sentinel");
         let says = |it: ContainerRef<'_>, so: &dyn Fn(&str) -> bool| it.words().flatten().any(so);
-        self.containers(workload).any(|it| says(it, &has_bucket))
+        // A Redis that may drop any key.
+        let is_cache = |word: &str| word.contains("allkeys-");
+        self.containers(workload).any(|it| says(it, &has_bucket) || says(it, &is_cache))
             || self.containers(workload).next().is_some() && self.containers(workload).all(|it| says(it, &watches))
     }
 
@@ -179,8 +182,9 @@ impl Cluster<'_> {
     }
 
     /// Whether a node is made for a pod of a workload that finds none: it asks for those of Karpenter, EKS Auto Mode or a
-    /// compute class of GKE's, or for a GPU that Karpenter's have.
+    /// compute class of GKE's, for a GPU that Karpenter's have, or for one of GKE's with more time for its update than usual.
     fn gets_new_nodes(&self, workload: WorkloadRef<'_>) -> bool {
+        let is_patient = workload.progress_deadline_seconds.known() > Some(&DEFAULT_PROGRESS_DEADLINE);
         self.template_of(workload).is_some_and(|template| {
             let mut devices = template.spec.containers.iter().flat_map(|container| &container.devices);
             template
@@ -188,6 +192,7 @@ impl Cluster<'_> {
                 .node_keys()
                 .any(|key| key.starts_with("karpenter.") || key == "cloud.google.com/compute-class")
                 || template.spec.node_selector.value("eks.amazonaws.com/compute-type") == Some("auto")
+                || is_patient && template.spec.node_keys().any(|key| key == "cloud.google.com/gke-accelerator")
                 || self.owner.has_gpu_pool && devices.any(|device| device.value.ends_with("/gpu"))
         })
     }

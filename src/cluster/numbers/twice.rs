@@ -206,7 +206,9 @@ impl Cluster<'_> {
         }));
         let election = self.election_of(workload);
         let perhaps = |need, place, why: &str| Obstacle { need, place, why: why.to_owned() };
-        if let Some((false, place)) = election {
+        // The leader of ingress-nginx only writes the status of Ingresses.
+        let all_serve = || self.containers(workload).any(|container| self.is_ingress_controller(container));
+        if let Some((false, place)) = election.filter(|_| !all_serve()) {
             // What answers clients may act only when it is asked, and do so several times at once.
             let need = if self.exposure_of(workload).is_some() { Need::Other } else { Need::Lead };
             obstacles.push(Obstacle { need, place, why: "it elects no leader, so two of them act at once".to_owned() });

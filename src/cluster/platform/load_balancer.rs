@@ -379,7 +379,7 @@ fn written_class<'o>(object: &'o Object, route: &'o Route) -> Option<(&'o str, S
 }
 
 /// A label or an annotation, if it has a value.
-pub(super) fn value_is<'l>(labels: &'l Labels, key: &str, value: &str) -> Option<&'l Label> {
+fn value_is<'l>(labels: &'l Labels, key: &str, value: &str) -> Option<&'l Label> {
     labels.get(key).filter(|label| label.value.known().is_some_and(|known| known == value))
 }
 

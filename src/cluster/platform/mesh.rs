@@ -4,11 +4,10 @@
 use std::time::Duration;
 
 use super::duration::go_duration;
-use super::load_balancer::value_is;
 use crate::cluster::numbers::sibling::keeping_lead;
 use crate::cluster::signs::{blocks_of, values_of};
 use crate::cluster::{Cluster, ContainerRef, DEFAULT_GRACE_PERIOD, Feature, Grace, WorkloadRef, whole_seconds};
-use crate::model::{EnvVar, Labels, PodTemplate, WorkloadKind};
+use crate::model::{EnvVar, Label, Labels, PodTemplate, WorkloadKind};
 use crate::policy::Version;
 use crate::repair::Repair;
 use crate::source::Span;
@@ -158,7 +157,7 @@ impl Cluster<'_> {
     /// Source: <https://docs.dapr.io/reference/api/shutdown_api/>
     pub fn stop_time_of_dapr(&self, workload: WorkloadRef<'_>) -> Option<(u32, Span)> {
         let annotations = &self.template_of(workload)?.annotations;
-        annotations.value("dapr.io/enabled").filter(|value| *value == "true")?;
+        switched_on(annotations, "dapr.io/enabled")?;
         let told = annotations.get(DAPR_STOP)?;
         let blocks = annotations.value(DAPR_BLOCK).filter(|_| !watches_application(annotations));
         let blocks = blocks.and_then(go_duration).unwrap_or_default();
@@ -377,8 +376,8 @@ fn unread(workload: WorkloadRef<'_>, key: &str, words: &[&str]) -> Option<Span> 
 
 fn dapr(template: &PodTemplate, workload: WorkloadRef<'_>) -> Option<ProxyDrain> {
     let annotations = &template.annotations;
-    let is_native = value_is(annotations, "dapr.io/enable-native-sidecar", "true").is_some();
-    let asks = value_is(annotations, "dapr.io/enabled", "true").filter(|_| !is_native)?;
+    let is_native = switched_on(annotations, "dapr.io/enable-native-sidecar").is_some();
+    let asks = switched_on(annotations, "dapr.io/enabled").filter(|_| !is_native)?;
     if let Some(label) = annotations.get(DAPR_BLOCK) {
         let drain = ProxyDrain::written(Mesh::Dapr, go_duration(label.value.known()?)?, label.value.place()?);
         let grace = template.spec.grace_period.or(DEFAULT_GRACE_PERIOD);
@@ -393,5 +392,11 @@ fn dapr(template: &PodTemplate, workload: WorkloadRef<'_>) -> Option<ProxyDrain>
 /// Whether Dapr's sidecar waits only until the application is gone, where that is sooner.
 /// Source: dapr/docs pull request 3893.
 fn watches_application(annotations: &Labels) -> bool {
-    annotations.value("dapr.io/enable-app-health-check") == Some("true")
+    switched_on(annotations, "dapr.io/enable-app-health-check").is_some()
+}
+
+/// An annotation of Dapr's, if it takes that for true. Source: dapr/kit, `IsTruthy`.
+fn switched_on<'l>(annotations: &'l Labels, key: &str) -> Option<&'l Label> {
+    let is_true = |value: &String| ["1", "on", "t", "true", "y", "yes"].iter().any(|it| value.eq_ignore_ascii_case(it));
+    annotations.get(key).filter(|label| label.value.known().is_some_and(is_true))
 }

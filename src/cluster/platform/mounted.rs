@@ -4,7 +4,7 @@ use std::collections::HashMap;
 
 use crate::cluster::{Cluster, ContainerRef, Distance};
 use crate::hook::File;
-use crate::model::{Body, ConfigMap, EnvSource, EnvVar, Spanned, expand};
+use crate::model::{Body, ConfigMap, EnvSource, EnvVar, Object, Spanned, expand};
 use crate::source::Span;
 
 /// A file from a ConfigMap.
@@ -145,12 +145,19 @@ impl Cluster<'_> {
         variables
     }
 
-    /// The nearest ConfigMap of a name that a container's pod can mean.
+    /// The nearest ConfigMap of a name that a container's pod can mean. Of several, the one for its environment counts, and for
+    /// a pod of all environments that of production.
     pub(in crate::cluster) fn config_map(&self, container: ContainerRef<'_>, name: &str) -> Option<&ConfigMap> {
         let own = container.workload.object;
         let named = self.lookup().config_maps(name).iter().filter_map(|&id| self.object(id));
         let maps = named.filter(|object| object.name() == name && self.share_namespace(object, own));
-        let nearest = maps.clone().min_by_key(|object| self.distance(object, own))?;
+        let oddness = |map: &Object| {
+            let is_for_other = self.purpose_of(map) != self.purpose_of(own);
+            (is_for_other, map.namespace() != own.namespace(), !self.is_of_production(map))
+        };
+        let nearest = maps.clone().min_by(|one, other| {
+            self.distance(one, own).cmp(&self.distance(other, own)).then_with(|| oddness(one).cmp(&oddness(other)))
+        })?;
         // As in `k8s/config/` and `k8s/apps/web/`.
         let is_the_only_one = || {
             own.namespace().is_some_and(|namespace| nearest.namespace() == Some(namespace))

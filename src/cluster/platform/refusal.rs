@@ -2,6 +2,7 @@
 //! Source: kubernetes `pkg/apis/policy/validation/validation.go`, `pkg/apis/apps/validation/validation.go` and
 //! `pkg/apis/apps/v1/defaults.go`.
 
+use crate::cluster::numbers::rollout::DEFAULT_PROGRESS_DEADLINE;
 use crate::cluster::{Cluster, Feature, Of, WorkloadRef};
 use crate::model::{Amount, Budget, Field, Rolling, Spanned, WorkloadKind, is_token, typing_mistakes};
 use crate::policy::Version;
@@ -17,8 +18,6 @@ const STATEFUL_SET_UNAVAILABLE: Version = Version::new(1, 37);
 const STATEFUL_SET_RECREATE: Version = Version::new(1, 37);
 /// KEP-1591: older API servers drop a DaemonSet's `maxSurge` before they validate.
 const DAEMON_SET_SURGE: Version = Version::new(1, 22);
-/// Source: `SetDefaults_Deployment`.
-const DEFAULT_PROGRESS_DEADLINE: i64 = 600;
 
 /// Why the API server refuses a budget.
 #[derive(Copy, Clone)]

@@ -77,7 +77,9 @@ impl Cluster<'_> {
         else {
             return Vec::new();
         };
-        let selector = selector_rejection(workload).filter(|_| !self.may_be_labelled(workload));
+        // The owner of a pod in a cluster may be known by that pod alone.
+        let selector =
+            selector_rejection(workload).filter(|_| !self.may_be_labelled(workload) && !self.is_live(workload.id));
         let containers = template.spec.containers.iter();
         let pods = containers.chain(&template.spec.init_containers).flat_map(|container| {
             let mut found = Vec::new();

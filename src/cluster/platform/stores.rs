@@ -99,6 +99,11 @@ impl Store<'_> {
             .filter(|it| it.starts_with('/') && !it.contains(['$', ',']))
     }
 
+    /// Whether each of its pods gets a claim, mounted or not.
+    pub fn has_claims_at_hand(&self) -> bool {
+        self.container.workload.claim_templates > 0
+    }
+
     /// Whether it does not start on the top of a new disk, which has `lost+found`: `initdb` and MySQL 5 want an empty folder, and
     /// Kafka takes each one for a topic's.
     pub fn needs_empty_folder(&self) -> bool {

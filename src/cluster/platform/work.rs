@@ -65,6 +65,8 @@ impl Cluster<'_> {
         let is_fixed = |it: &Of<'c, Autoscaler>| {
             // KEDA itself takes the last pods away.
             it.minimum().is_some_and(|least| it.max.known() == Some(&least) || it.only_grows && least > 0)
+                || it.is_paused()
+                || it.object.metadata.annotations.value("autoscaling.keda.sh/paused-scale-in") == Some("true")
         };
         let queue = self.autoscalers_of(workload).filter(|autoscaler| !is_fixed(autoscaler)).find_map(scaled)?;
         self.exposure_of(workload).is_none().then_some(queue)

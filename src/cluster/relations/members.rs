@@ -16,7 +16,7 @@ pub enum MissedMember<'c> {
     Ordinal(WorkloadRef<'c>, &'c Label, [i64; 2]),
     /// The StatefulSet is that one, and its pods have another value of a label, or none.
     Label(WorkloadRef<'c>, &'c Label, Option<&'c str>),
-    /// No StatefulSet has the name that the label asks for; this one was probably meant, and the pod of this number.
+    /// No pod is called as the label asks for; this StatefulSet was probably meant, and the pod of this number.
     Name(WorkloadRef<'c>, &'c Label, i64),
 }
 
@@ -31,6 +31,7 @@ impl Cluster<'_> {
             _ if asked.key == POD_INDEX => (None, value.as_str()),
             _ => return None,
         };
+        let is_padded = ordinal.len() > 1 && ordinal.starts_with('0');
         let ordinal: i64 = ordinal.parse().ok()?;
         let others = || labels.entries.iter().filter(|label| !may_come_later(&label.key, &[]));
         let differs = |workload: WorkloadRef<'c>| {
@@ -58,6 +59,9 @@ impl Cluster<'_> {
         }
         if let Some((label, actual)) = differs(set) {
             return Some(MissedMember::Label(set, label, actual));
+        }
+        if is_padded && name.is_some() {
+            return Some(MissedMember::Name(set, asked, ordinal));
         }
         let replicas = self.replicas_of(set);
         let fixed = matches!(replicas.floor, Floor::Written(_) | Floor::Default);

@@ -52,6 +52,10 @@ impl Purpose {
         if pairs.clone().any(|pair| matches!(pair, (_, "fixtures") | ("fixtures", "violations"))) {
             return Self::Test;
         }
+        // Kubernetes' libraries for Go bring the manifests of their tests along.
+        if pairs.clone().any(|pair| pair == ("vendor", "k8s.io")) {
+            return Self::Test;
+        }
         // What a new application is copied from.
         if pairs.clone().any(|pair| matches!(pair, ("apps", "template") | (_, "_template"))) {
             return Self::Aside;
@@ -242,8 +246,13 @@ fn is_part_of_course(name: &str) -> bool {
 }
 
 /// Whether what an environment asks for says something about another one, by their folders. What production has, a
-/// smaller environment beside it goes without on purpose, and so does a variant below.
+/// smaller environment beside it goes without on purpose, and so does a variant below, or one for a single pod.
 pub(crate) fn speaks_for(theirs: &str, ours: &str) -> bool {
+    const FOR_ONE: &[&str] = &["all-in-one", "monolith", "single-node", "standalone"];
+    let is_for_one = |folders: &str| folders.split('/').any(|folder| FOR_ONE.contains(&folder));
+    if is_for_one(ours) && !is_for_one(theirs) {
+        return false;
+    }
     let (mut theirs, mut ours) =
         (theirs.split('/').filter(|part| !part.is_empty()), ours.split('/').filter(|part| !part.is_empty()));
     loop {
@@ -389,6 +398,7 @@ mod tests {
             ("backup/2025-10-24/k8s/web.yaml", Purpose::Aside),
             ("k8s/backups/web_20251226.yaml", Purpose::Aside),
             ("velero/backup/web.yaml", Purpose::Use),
+            ("vendor/k8s.io/apimachinery/pkg/util/managedfields/pod.yaml", Purpose::Test),
             ("backups/web-1.2-20251226.yaml", Purpose::Aside),
             ("backup/web-2.10.yaml", Purpose::Use),
             ("releases/20251024/web.yaml", Purpose::Use),
@@ -453,6 +463,7 @@ mod tests {
             ("overlays/prod", "overlays/alpha", false),
             ("envs/production/web", "envs/internal/web", false),
             ("deploy", "deploy/small", false),
+            ("aws/microservices", "gcp/monolith", false),
             ("deploy/prod", "deploy", true),
             ("deploy", "deploy", true),
             ("overlays/pre-prod", "overlays/internal", true),

@@ -138,9 +138,12 @@ impl Cluster<'_> {
 
     /// Whether a Service is called after workers that answer no requests, has no other pods, and no client in sight.
     pub fn is_before_workers(&self, service: Of<'_, Service>) -> bool {
+        let may_only_fetch = |it: ContainerRef<'_>| {
+            only_fetches(it) || it.workload.is_only_a_worker() && it.ports.is_empty() && it.probes().next().is_none()
+        };
         is_called_a_worker(service.object.name())
             && self.is_inside(service)
-            && self.workloads_of_service(service).flat_map(|it| self.containers(it)).all(only_fetches)
+            && self.workloads_of_service(service).flat_map(|it| self.containers(it)).all(may_only_fetch)
             && self.monitors_of(service).next().is_none()
             && !self.is_called(service)
     }

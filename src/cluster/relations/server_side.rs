@@ -35,6 +35,17 @@ impl Cluster<'_> {
         self.own_syncs = all.filter(|(_, syncs)| !syncs.is_empty()).collect();
     }
 
+    /// Learns which workloads are outside of all folders that Flux is told to apply.
+    pub(crate) fn leave_out_flux_for(&mut self, is_outside: impl Fn(&Object) -> bool) {
+        let all = self.all.workloads.iter().copied();
+        self.beside_flux = all.filter(|&id| self.object(id).is_some_and(&is_outside)).collect();
+    }
+
+    /// Whether the project has Flux, which is not told of a workload.
+    pub(in crate::cluster) fn is_beside_flux(&self, workload: WorkloadRef<'_>) -> bool {
+        self.owner.is_beside_flux || self.beside_flux.contains(&workload.id)
+    }
+
     /// The applications of a workload; all of the project where it is not known which have it.
     pub(in crate::cluster) fn syncs_of(&self, workload: WorkloadRef<'_>) -> &[ArgoSync] {
         self.own_syncs.get(&workload.id).unwrap_or(&self.owner.syncs)
@@ -42,7 +53,7 @@ impl Cluster<'_> {
 
     /// Who applies a workload on the server, as far as the project says so.
     pub fn server_side_applier(&self, workload: WorkloadRef<'_>) -> Option<ServerSideApplier> {
-        if self.is_for_flux() && !self.has_own_sync(workload) {
+        if self.is_for_flux() && !self.is_beside_flux(workload) && !self.has_own_sync(workload) {
             return Some(ServerSideApplier::Flux);
         }
         let on_server: Vec<&ArgoSync> = self.syncs_of(workload).iter().filter(|sync| sync.is_on_server).collect();

@@ -159,14 +159,18 @@ impl Cluster<'_> {
         // A cluster prints the default, too.
         let is_written =
             grace.written.is_some_and(|written| written > DEFAULT_GRACE_PERIOD || !self.is_live(container.workload.id));
-        let is_chosen = (is_written || names_stop_time(container) || self.keeps_data(container.workload))
-            && (1..GENEROUS).contains(&grace.seconds)
-            && self.stop_time(container).is_none();
+        // A default that is too short anyway has been all that the program could count on.
+        let is_outgrown = !self.has_hook(container) && self.grace_after(container, delay) > grace.seconds;
+        let is_chosen =
+            (is_written || is_outgrown || self.names_stop_time(container) || self.keeps_data(container.workload))
+                && (1..GENEROUS).contains(&grace.seconds)
+                && self.stop_time(container).is_none();
         let is_first =
             !self.containers(container.workload).any(|it| self.has_hook(it) || self.serves_for(it).is_some());
         // It also keeps it behind a longer delay, if it is told a time or would have less than most programs.
         let is_tight = self.has_hook(container) && grace.seconds.saturating_sub(delay) < DEFAULT_GRACE_PERIOD;
-        let is_kept = is_first || (is_tight || names_stop_time(container)) && self.ineffective(container).is_none();
+        let is_kept =
+            is_first || (is_tight || self.names_stop_time(container)) && self.ineffective(container).is_none();
         let added = delay.saturating_sub(self.serves_for(container).map_or(0, whole_seconds));
         let least = if is_chosen && is_kept { grace.seconds.saturating_add(added).max(least) } else { least };
         let waiting = self.waiting_with(container, delay).chain([(container, delay)]);
@@ -291,16 +295,6 @@ impl Cluster<'_> {
             None => advice,
         }
     }
-}
-
-/// Whether a container has a variable or an option such as `SHUTDOWN_TIMEOUT`.
-fn names_stop_time(container: ContainerRef<'_>) -> bool {
-    let variables = container.env.iter().map(|variable| variable.name.as_str());
-    let options = container.container.words().flatten().filter(|word| word.starts_with("--"));
-    variables.chain(options).map(str::to_ascii_lowercase).any(|name| {
-        let has = |words: &[&str]| words.iter().any(|word| name.contains(word));
-        has(&["shutdown", "drain"]) && has(&["timeout", "grace"])
-    })
 }
 
 /// What PowerShell waits with.

@@ -137,7 +137,7 @@ impl Cluster<'_> {
                 );
             }
             None if self.owner.may_sync_on_server && !self.has_own_sync(workload) => ON_SERVER,
-            None if self.owner.is_beside_flux && !self.has_own_sync(workload) => "Flux, if it applies this,",
+            None if self.is_beside_flux(workload) && !self.has_own_sync(workload) => "Flux, if it applies this,",
             None if self.is_applied_on_server(workload) => "`kubectl apply --server-side`, if it applies this,",
             None => return advice,
         };
@@ -179,7 +179,7 @@ impl Cluster<'_> {
         }
         // A claim stays on the node of the old pod.
         let is_held = self.held_claims(workload).next().is_some();
-        let or = if is_held { "" } else { "; or keep one free, or let an autoscaler add a node" };
+        let or = if is_held { "" } else { "; but leave it where one is kept free, or an autoscaler adds a node" };
         if pods == 1 { self.stop_first_advice(workload, or) } else { format!("{ONE_LESS}{or}") }
     }
 

@@ -58,7 +58,7 @@ fn mind_applier(finding: &mut Finding, repositories: &Repositories, files: &[Opt
         ));
     } else if repositories.script_with(location, |line| line.contains(" apply ")).is_none() {
         help.push_str(
-            "; if Argo CD applies it, keep the line, and use `ignoreDifferences` with `RespectIgnoreDifferences=true`, unless it ignores a field in a list: no sync would change that list again",
+            "; under Flux, another field manager has to own it first; if Argo CD applies it, keep the line, and use `ignoreDifferences` with `RespectIgnoreDifferences=true`, unless it ignores a field in a list: no sync would change that list again",
         );
     }
 }

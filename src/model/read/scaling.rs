@@ -91,9 +91,14 @@ pub(super) fn scaled_object(object: &Fields<'_, '_>) -> Autoscaler {
 fn trigger(fields: &Fields<'_, '_>) -> Trigger {
     let metadata = fields.fields("metadata", &CUSTOM);
     // Source: keda.sh, the scalers for AWS SQS, RabbitMQ and Azure Storage Queue.
-    let settings =
-        [("scaleOnInFlight", "false"), ("excludeUnacknowledged", "true"), ("queueLengthStrategy", "visibleonly")];
-    let ignores_work = settings.into_iter().find_map(|(key, so)| {
+    let settings = [
+        ("aws-sqs-queue", "scaleOnInFlight", "false"),
+        ("rabbitmq", "excludeUnacknowledged", "true"),
+        ("azure-queue", "queueLengthStrategy", "visibleonly"),
+    ];
+    let kind = fields.text("type");
+    let setting = settings.into_iter().find(|(scaler, ..)| kind.known().is_some_and(|kind| kind == scaler));
+    let ignores_work = setting.and_then(|(_, key, so)| {
         let is_so = |at: &At<'_>| match at.node.value() {
             Value::Str(text) => text.eq_ignore_ascii_case(so),
             value => so.parse().is_ok_and(|so| value == Value::Bool(so)),
@@ -101,7 +106,7 @@ fn trigger(fields: &Fields<'_, '_>) -> Trigger {
         metadata.as_ref()?.get(key).filter(is_so).map(At::place)
     });
     let desired = metadata.as_ref().and_then(|it| it.text("desiredReplicas").known()?.parse().ok());
-    Trigger { place: fields.place(), kind: fields.text("type"), ignores_work, desired }
+    Trigger { place: fields.place(), kind, ignores_work, desired }
 }
 
 /// Source: kedacore/http-add-on `operator/apis/http/v1alpha1/httpscaledobject_types.go`.

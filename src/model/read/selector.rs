@@ -35,11 +35,16 @@ pub(super) fn plain_selector(parent: &Fields<'_, '_>, name: &str) -> Option<Sele
 
 /// A list of requirements on labels (of a node also on fields).
 pub(super) fn requirements(parent: &Fields<'_, '_>, name: &str) -> Vec<Expression> {
-    let requirement = |fields: Fields<'_, '_>| Expression {
-        key: fields.text("key"),
-        operator: operator(fields.text("operator")),
-        values: fields.texts("values"),
-        place: fields.place(),
+    let requirement = |fields: Fields<'_, '_>| {
+        let written = fields.text("operator");
+        let operator = operator(written.clone());
+        Expression {
+            key: fields.text("key"),
+            other_operator: written.set().filter(|_| operator.is_unknown()).cloned(),
+            operator,
+            values: fields.texts("values"),
+            place: fields.place(),
+        }
     };
     parent.each(name, &LABEL_REQUIREMENT).into_iter().map(requirement).collect()
 }

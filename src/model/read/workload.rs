@@ -15,7 +15,7 @@ use crate::model::fields::{
 use crate::model::{
     Field, Metadata, PodTemplate, Rolling, Strategy, Volume, Workload, WorkloadKind, forbids_more, recreates_for_one,
 };
-use crate::yaml::Node;
+use crate::yaml::{Node, Value};
 
 /// The names of a kind's spec.
 pub(super) fn spec_names(kind: WorkloadKind) -> &'static Mapping {
@@ -98,11 +98,7 @@ pub(super) fn workload(kind: WorkloadKind, object: &Fields<'_, '_>, metadata: &M
         backoff_limit_per_index: job.as_ref().unwrap_or(&spec).int("backoffLimitPerIndex"),
         parallelism: job.as_ref().unwrap_or(&spec).int("parallelism"),
         completions: job.as_ref().unwrap_or(&spec).int("completions"),
-        has_failure_policy: job
-            .as_ref()
-            .unwrap_or(&spec)
-            .get("podFailurePolicy")
-            .is_some_and(|it| it.node.to_json().contains("Ignore")),
+        has_failure_policy: may_ignore_eviction(job.as_ref().unwrap_or(&spec)),
         gives_up_when_evicted: gives_up_when_evicted(job.as_ref().unwrap_or(&spec)),
         replaces_ended: replaces_ended(job.as_ref().unwrap_or(&spec)),
         claim_classes: spec.each("volumeClaimTemplates", &CUSTOM).iter().map(claim_class).collect(),
@@ -311,6 +307,17 @@ fn paused(kind: WorkloadKind, spec: &Fields<'_, '_>) -> Field<bool> {
 fn replaces_ended(job: &Fields<'_, '_>) -> bool {
     job.get("podFailurePolicy").is_some()
         || job.get("podReplacementPolicy").is_some_and(|it| it.node.text() == "Failed")
+}
+
+/// Not by a rule for exit codes of the program's own: SIGKILL and SIGTERM give 137 and 143.
+fn may_ignore_eviction(job: &Fields<'_, '_>) -> bool {
+    let is_for_others = |rule: Node<'_>| {
+        let is_other = |code: Node<'_>| matches!(code.value(), Value::Int(code) if code != 137 && code != 143);
+        rule.at(&["onExitCodes", "operator"]).is_some_and(|it| it.as_str() == Some("In"))
+            && rule.at(&["onExitCodes", "values"]).is_some_and(|codes| codes.items().all(is_other))
+    };
+    let rules = job.get("podFailurePolicy").and_then(|it| it.node.at(&["rules"]));
+    rules.into_iter().flat_map(Node::items).any(|rule| rule.to_json().contains("Ignore") && !is_for_others(rule))
 }
 
 /// The first rule that matches decides.

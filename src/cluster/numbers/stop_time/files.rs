@@ -21,8 +21,11 @@ pub(super) fn documents(source: SourceId, name: &str, text: &str) -> Vec<Entries
                 let (key, value) = entry(line)?;
                 Some((key, if line.starts_with([' ', '\t']) { String::new() } else { value }))
             };
-            vec![text.lines().filter_map(sure).collect()]
+            let code = text.split("\"\"\"").step_by(2);
+            vec![code.flat_map(str::lines).filter_map(sure).collect()]
         }
+        // What stands in a table has another name.
+        Some("toml") => vec![text.lines().take_while(|line| !line.starts_with('[')).filter_map(entry).collect()],
         _ => text.split("\n#---").map(|document| document.lines().filter_map(entry).collect()).collect(),
     }
 }

@@ -35,6 +35,7 @@ pub(super) struct Program {
     pub(super) renamed: Option<Setting>,
     pub(super) paths: Vec<String>,
     pub(super) hook: Option<String>,
+    pub(super) quiet: Option<String>,
     pub(super) spelling: Spelling,
     unit: Option<String>,
     whole: bool,

@@ -12,6 +12,8 @@ use crate::source::Span;
 
 /// The keys by which a document of Spring Boot says for which profiles it is, since 2.4 and before.
 const ON_PROFILE: [&str; 2] = ["spring.config.activate.on-profile", "spring.profiles"];
+/// The one by which it says for which platform.
+const ON_PLATFORM: &str = "spring.config.activate.on-cloud-platform";
 
 /// A program in a container.
 pub(super) struct Reader<'r> {
@@ -93,7 +95,9 @@ impl<'r> Reader<'r> {
     /// What stands behind the last of some flags: `--timeout 60`, `--timeout=60`, `-t60`.
     fn flag(&self, words: &[(&str, Span)], flags: &[String]) -> Option<Written> {
         words.iter().enumerate().rev().find_map(|(index, (word, place))| {
-            let next = || words.get(index + 1).map_or("", |(next, _)| next);
+            // Java and Spring Boot only take what stands behind `=`.
+            let takes_next = self.program.runtime.as_deref() != Some("java");
+            let next = || words.get(index + 1).filter(|_| takes_next).map_or("", |(next, _)| next);
             let (name, value) = word.split_once('=').unwrap_or_else(|| (word, next()));
             let text = flags.iter().find_map(|flag| {
                 let joined = || word.strip_prefix(flag.as_str()).filter(|_| flag.len() == 2);
@@ -194,6 +198,10 @@ impl<'r> Reader<'r> {
                 let Some(profile) = is_named(&file.path).then_some("").or_else(own) else { continue };
                 let place = file.text.key;
                 for entries in files::documents(place.source, name, &file.text.value) {
+                    if self.value(&entries, "", &[ON_PLATFORM]).is_some_and(|it| !it.eq_ignore_ascii_case("kubernetes"))
+                    {
+                        continue;
+                    }
                     let profiles = self.value(&entries, "", &ON_PROFILE).or((!profile.is_empty()).then_some(profile));
                     let profiles = profiles.map(str::to_owned);
                     let imported = self.imported_by(&entries, profiles.as_ref());

@@ -3,7 +3,9 @@
 //! Source: kubernetes `pkg/apis/core/validation/validation.go` and `pkg/apis/apps/validation/validation.go`.
 
 use crate::cluster::WorkloadRef;
-use crate::model::{Container, Field, PodSpec, Probe, SpreadConstraint, WorkloadKind, typing_mistakes};
+use crate::model::{
+    Container, Field, Operator, PodSpec, Probe, Selector, SpreadConstraint, WorkloadKind, typing_mistakes,
+};
 use crate::source::Span;
 
 /// A value that no API server takes.
@@ -30,7 +32,39 @@ pub(super) fn invalid(workload: WorkloadRef<'_>, spec: &PodSpec) -> Vec<Invalid>
     ];
     let containers = spec.containers.iter().chain(&spec.init_containers);
     let others = spec.spread.iter().flat_map(of_constraint).chain(containers.flat_map(of_container));
-    own.into_iter().chain(others).chain([repeated(&spec.spread)]).flatten().collect()
+    let terms = [
+        &spec.affinity.anti_required,
+        &spec.affinity.anti_preferred,
+        &spec.affinity.with_required,
+        &spec.affinity.with_preferred,
+    ];
+    let selectors =
+        workload.selector.iter().chain(terms.into_iter().flatten().filter_map(|term| term.selector.as_ref()));
+    own.into_iter().chain(others).chain(selectors.map(of_selector)).chain([repeated(&spec.spread)]).flatten().collect()
+}
+
+/// Source: kubernetes `apimachinery/pkg/apis/meta/v1/validation/validation.go`, `ValidateLabelSelectorRequirement`.
+fn of_selector(selector: &Selector) -> Option<Invalid> {
+    selector.expressions.iter().find_map(|expression| {
+        if let Some(word) = &expression.other_operator {
+            let meant = match word.to_ascii_lowercase().as_str() {
+                "in" | "equal" | "equals" | "=" | "==" => "In",
+                "notin" | "not in" | "notequal" | "notequals" | "!=" => "NotIn",
+                "exists" | "exist" => "Exists",
+                "doesnotexist" | "doesnotexists" | "notexists" => "DoesNotExist",
+                _ => return None,
+            };
+            let why = format!("a selector has no `operator: {}`", word.value);
+            return Some(Invalid { place: word.place(), why, help: format!("write `operator: {meant}`") });
+        }
+        let operator = expression.operator.set()?;
+        let takes_none = matches!(operator.value, Operator::Exists | Operator::DoesNotExist);
+        (takes_none && expression.values.iter().any(|value| value.known().is_some())).then(|| Invalid {
+            place: operator.place(),
+            why: "this operator of a selector takes no `values`".to_owned(),
+            help: "write `In` or `NotIn` if the value of the label matters; else remove `values`".to_owned(),
+        })
+    })
 }
 
 fn of_container(container: &Container) -> impl Iterator<Item = Option<Invalid>> {

@@ -5,7 +5,7 @@ use super::{Data, Missed};
 use crate::cluster::platform::image::Image;
 use crate::cluster::platform::mounted::{Variable, value_of};
 use crate::cluster::{Cluster, ContainerRef, WorkloadRef};
-use crate::model::{Container, EnvSource, EnvVar, Mount, Storage, Volume};
+use crate::model::{Container, EnvSource, EnvVar, Field, Mount, Storage, Volume};
 
 /// Words in the paths of `/etc` that are no settings of a server.
 const OF_SYSTEM: &[&str] = &["cert", "group", "hosts", "passwd", "pki", "ssl", "time", "tls"];
@@ -21,15 +21,12 @@ impl Cluster<'_> {
             || container.mounts.iter().any(|mount| mount.path.is_empty())
     }
 
-    /// Whether no data can get onto a volume: it belongs to the system of the node, or no container mounts it.
-    fn is_idle(&self, workload: WorkloadRef<'_>, volume: &Volume) -> bool {
-        let (Some(template), Some(name)) = (self.template_of(workload), volume.name.known()) else { return false };
-        let mut containers = template.spec.containers.iter().chain(&template.spec.init_containers);
-        volume.is_on_every_node()
-            || containers.all(|it| {
-                it.volumes.iter().all(|used| used.value != *name)
-                    && it.mounts.iter().all(|mount| mount.volume.is_some())
-            })
+    /// Whether no container of a workload mounts the volume of a name.
+    fn is_unmounted(&self, workload: WorkloadRef<'_>, volume: &Field<String>) -> bool {
+        let (Some(template), Some(name)) = (self.template_of(workload), volume.known()) else { return false };
+        template.spec.containers.iter().chain(&template.spec.init_containers).all(|it| {
+            it.volumes.iter().all(|used| used.value != *name) && it.mounts.iter().all(|mount| mount.volume.is_some())
+        })
     }
 
     pub(super) fn data_of<'c>(
@@ -82,8 +79,10 @@ impl Cluster<'_> {
         };
         let used = mounts.clone().find(|it| is_used(&it.path) && !holds_others(it) && !is_part(it) && !is_aside(it));
         let Some(mount) = used.or_else(|| mounts.next()) else {
-            let elsewhere = volumes.iter().any(|it| it.lasts() && !self.is_idle(container.workload, it))
-                || container.workload.claim_templates > 0;
+            let elsewhere = {
+                let lasting = volumes.iter().filter(|it| it.lasts() && !it.is_on_every_node()).map(|it| &it.name);
+                lasting.chain(&container.workload.claim_names).any(|name| !self.is_unmounted(container.workload, name))
+            };
             let missed = || {
                 let usual = official.and_then(|image| mounted_elsewhere(container, system, &image, volumes));
                 usual.or_else(|| named_elsewhere(container, system, variables, volumes))

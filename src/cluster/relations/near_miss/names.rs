@@ -19,7 +19,7 @@ pub(in crate::cluster::relations) fn resembles(a: &str, b: &str) -> bool {
     };
     let slip = a.len().min(b.len()) >= SHORTEST && strsim::osa_distance(a, b) <= FURTHEST && !are_siblings(a, b);
     let is_of_usual_word = |usual: &str, other: &str| GENERIC.contains(&usual) && is_short_slip(usual, other);
-    let slip = slip || is_of_usual_word(a, b) || is_of_usual_word(b, a);
+    let slip = slip || a.eq_ignore_ascii_case(b) || is_of_usual_word(a, b) || is_of_usual_word(b, a);
     without_digits(a) != without_digits(b) && (slip || part(a, b) || part(b, a))
 }
 
