@@ -103,7 +103,7 @@
 - name: Elasticsearch
   images: [elasticsearch, elasticsearch-oss, elasticsearch-wolfi]
   role:
-    settings: [node.roles, -Enode.roles, ELASTICSEARCH_NODE_ROLES, ES_SETTING_NODE_ROLES, node.master, -Enode.master, NODE_MASTER]
+    settings: [node.roles, -Enode.roles, ELASTICSEARCH_NODE_ROLES, ELASTICSEARCH_NODE_TYPE, ES_SETTING_NODE_ROLES, node.master, -Enode.master, NODE_MASTER]
     voting: [master, "true"]
     default: true
     files: [elasticsearch.yml, elasticsearch/config, etc/elasticsearch]
@@ -132,6 +132,7 @@
   flags: [--cluster, -cluster, --cluster_name, --routes, -routes]
   also: [-js, --js, -jetstream, --jetstream, -c, --config]
   in_files: jetstream
+  without: [-js=false, --js=false, -jetstream=false, --jetstream=false]
   group: [--cluster_name]
   source: https://docs.nats.io/running-a-nats-service/configuration/clustering/jetstream_clustering
 
@@ -152,7 +153,7 @@
 
 - name: Redpanda
   images: [redpanda]
-  without: [topic]
+  without: [connect, topic]
   source: https://docs.redpanda.com/current/get-started/architecture/
 
 - name: Galera

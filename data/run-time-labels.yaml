@@ -43,3 +43,4 @@
 - {member: secondary, source: "a custom of operators"}
 - {member: standby, source: "a custom of operators"}
 - {member: "true", source: "a custom of operators"}
+- {member: "yes", source: "a custom of operators"}

@@ -205,11 +205,9 @@ fn check(options: &Check) -> Result<Exit, Failure> {
         if shows_fixes {
             crate::fix::prepare_with(&mut report, join);
         }
-        if (options.fix || options.diff)
-            && (options.unsafe_fixes || report.diagnostics.iter().any(crate::fix::wakes_a_hook))
-        {
+        if options.fix || options.diff {
             // This takes as long as the whole run, so that a report does without.
-            lint::try_fixes(&mut report, &mut files, &settings, &|files, settings| {
+            lint::try_fixes(&mut report, &mut files, &settings, fix::least(options), &|files, settings| {
                 let worlds = Worlds::new(files.iter().copied(), surroundings(), join);
                 let project = Project::with(files.iter().copied(), Some(&worlds), join).beside(&repositories);
                 project.naming(Fields::Unnamed).reaching(reach).check(None, settings).diagnostics

@@ -47,10 +47,15 @@ pub(super) enum Done {
     Left(Box<Report>),
 }
 
+/// How applicable a fix has to be at least.
+pub(super) fn least(options: &Check) -> Applicability {
+    if options.unsafe_fixes { Applicability::Unsafe } else { Applicability::Safe }
+}
+
 impl Fixing<'_> {
     pub(super) fn run(&self, report: Report) -> Result<Done, Failure> {
         self.refuse_pipes()?;
-        let least = if self.options.unsafe_fixes { Applicability::Unsafe } else { Applicability::Safe };
+        let least = least(self.options);
         let mut left = Vec::new();
         let mut unseen = Unseen::new(self.charts);
         let mut sift = |mut report: Report| {

@@ -97,7 +97,7 @@ impl Cluster<'_> {
         self.custom_resources_near(object).find(|custom| !holds(&PODLESS_KINDS, &custom.kind.value))
     }
 
-    /// Whether there is a certain one. Of very many only some are looked at, as each object beside them may ask.
+    /// Whether a certain custom resource is near an object. Of very many only some are looked at, as each object beside them may ask.
     pub(in crate::cluster) fn has_custom_resource_near(
         &self,
         object: &Object,

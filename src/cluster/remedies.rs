@@ -291,6 +291,8 @@ impl WorkloadRef<'_> {
     /// The same, for one that stops the old pod first.
     pub fn stop_old_first(&self, repair: Repair) -> (String, Option<Repair>) {
         let pace = self.strategy.rolling.as_ref().and_then(|rolling| rolling.max_surge.known());
+        // As many as may be started at once may be all that there are.
+        let pace = pace.filter(|pace| matches!(pace, Amount::Percent(..=25)));
         self.trade(repair, &Amount::Count(0), pace.unwrap_or(&Amount::Count(1)))
     }
 

@@ -180,7 +180,7 @@ fn name(diagnostic: &Diagnostic) -> Option<Name> {
 }
 
 /// Rules about what an object does to others, to data or to its own pods as soon as it is accepted.
-const WORSE_THAN_REFUSAL: &[&str] = &[
+pub(super) const WORSE_THAN_REFUSAL: &[&str] = &[
     "competing-autoscalers",
     "pdb-blocks-eviction",
     "pdb-overlap",

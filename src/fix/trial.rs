@@ -4,7 +4,7 @@
 use std::collections::BTreeMap;
 
 use super::apply::{Taken, round_of};
-use super::rounds::{Texts, WOULD_HARM, brings_error, reveals};
+use super::rounds::{Texts, WORSE_THAN_REFUSAL, WOULD_HARM, brings_error, reveals};
 use crate::repair::Applicability;
 use crate::report::Diagnostic;
 use crate::source::Sources;
@@ -25,17 +25,25 @@ pub(crate) fn needs_trial(diagnostic: &Diagnostic) -> bool {
         && !reveals(diagnostic.rule)
 }
 
-/// Takes back the fixes of findings that bring an error. Others are known to be there, too, but are kept quiet.
+/// Whether a fix mends a refused object, and a rule about what is worse than that does not run.
+pub(crate) fn is_unwatched(diagnostic: &Diagnostic, runs: impl Fn(&str) -> bool) -> bool {
+    diagnostic.finding.fix.is_some() && reveals(diagnostic.rule) && !WORSE_THAN_REFUSAL.iter().all(|rule| runs(rule))
+}
+
+/// Takes back the fixes of findings that bring an error. Others are known to be there, too, but are kept quiet. Against those
+/// that are `unwatched`, by their numbers, only what is worse than a refusal counts.
 pub(crate) fn withdraw(
     sources: &Sources<'_>,
     diagnostics: &mut [Diagnostic],
     silenced: &[Diagnostic],
+    unwatched: &[usize],
     tried: Tried<'_>,
 ) {
     let known = diagnostics.iter().chain(silenced).collect();
     let mut trial = Trial { sources, known, before: None, tried, harmful: Vec::new() };
     let doubtful = diagnostics.iter().enumerate().filter(|(_, diagnostic)| needs_trial(diagnostic));
-    for together in apart(doubtful.collect()) {
+    let unwatched = unwatched.iter().filter_map(|&index| Some((index, diagnostics.get(index)?)));
+    for together in apart(doubtful.collect()).into_iter().chain(apart(unwatched.collect())) {
         trial.sift(&together);
     }
     for index in trial.harmful {
@@ -96,7 +104,10 @@ impl Trial<'_> {
         if round.texts.is_empty() {
             return false;
         }
-        let after = (self.tried)(&round.texts);
+        let mut after = (self.tried)(&round.texts);
+        if fixes.iter().all(|(_, diagnostic)| reveals(diagnostic.rule)) {
+            after.retain(|diagnostic| WORSE_THAN_REFUSAL.contains(&diagnostic.rule.id));
+        }
         if !brings_error(self.known.iter().copied(), &after, &round.fixed) {
             return false;
         }

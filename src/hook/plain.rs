@@ -63,7 +63,9 @@ pub(super) fn mistake(command: &[&str]) -> Option<Ineffective> {
         return Some(Ineffective::ShellSyntaxWithoutShell { word: option.to_owned() });
     }
     for (index, word) in command.iter().enumerate() {
-        let name = without_version(basename(word));
+        // Windows takes names in any case.
+        let name = basename(word).to_ascii_lowercase();
+        let name = without_version(&name);
         let starts_shell = matches!(name, "runuser" | "flock") && command.contains(&"-c");
         // Source: buildpacks/lifecycle `launch/process.go`: without `--` it has bash read the command.
         let is_launcher = word.ends_with("/lifecycle/launcher") && command.get(index + 1) != Some(&"--");
@@ -82,7 +84,9 @@ pub(super) fn mistake(command: &[&str]) -> Option<Ineffective> {
             return Some(Ineffective::ShellSyntaxWithoutShell { word: (*word).to_owned() });
         }
     }
-    let reference = command.iter().find_map(|word| reference(word))?;
+    // Ruby's globals and the subjects of NATS begin with a dollar.
+    let reads_dollars = matches!(basename(program), "nats" | "rails");
+    let reference = command.iter().find_map(|word| reference(word)).filter(|_| !reads_dollars)?;
     Some(Ineffective::UnexpandedVariable { reference, in_shell: false })
 }
 
@@ -205,7 +209,8 @@ pub(crate) fn is_one_path(word: &str) -> bool {
 /// `C:\Program Files\app.exe`
 fn is_windows_program(program: &str) -> bool {
     let program = program.to_ascii_lowercase();
-    [".exe", ".cmd", ".bat", ".ps1"].iter().any(|end| program.ends_with(end))
+    program.starts_with("c:") && program.ends_with("pwsh")
+        || [".exe", ".cmd", ".bat", ".ps1"].iter().any(|end| program.ends_with(end))
 }
 
 /// The first `$(NAME)`, `${NAME}` or `$NAME` in a word.

@@ -1,5 +1,6 @@
 //! Which fixes are not made, because they would bring an error: all rules are asked, whichever somebody wants to hear.
 
+use std::cell::LazyCell;
 use std::collections::BTreeMap;
 
 use super::{File, Project, read};
@@ -7,15 +8,32 @@ use crate::cluster::WorkloadRef;
 use crate::config::Settings;
 use crate::fix;
 use crate::join::in_turn;
+use crate::repair::Applicability;
 use crate::report::{Diagnostic, Report};
+use crate::rules::RULES;
 use crate::source::{Role, Source, SourceId, Sources};
 
 /// Checks files, some of which have other texts than before.
 pub(super) type Check<'c> = &'c dyn Fn(&[&File], &Settings) -> Vec<Diagnostic>;
 
 /// Takes fixes back that would bring an error. The files are those of the report, which has taken their sources.
-pub(crate) fn try_fixes(report: &mut Report, files: &mut [File], settings: &Settings, check: Check<'_>) {
-    if !report.diagnostics.iter().any(fix::needs_trial) {
+pub(crate) fn try_fixes(
+    report: &mut Report,
+    files: &mut [File],
+    settings: &Settings,
+    least: Applicability,
+    check: Check<'_>,
+) {
+    let is_unwatched = |diagnostic: &Diagnostic| {
+        let source = report.sources.get(diagnostic.finding.span.source.0 as usize);
+        let config = LazyCell::new(|| settings.of(source.map_or("", Source::location)));
+        fix::is_unwatched(diagnostic, |id| RULES.iter().any(|rule| rule.id == id && config.selects(rule)))
+    };
+    let unwatched: Vec<usize> =
+        (0..).zip(&report.diagnostics).filter(|(_, it)| is_unwatched(it)).map(|(index, _)| index).collect();
+    let is_doubtful =
+        |it: &Diagnostic| fix::needs_trial(it) && (least == Applicability::Unsafe || fix::wakes_a_hook(it));
+    if unwatched.is_empty() && !report.diagnostics.iter().any(is_doubtful) {
         return;
     }
     let exchange = |report: &mut Report, files: &mut [File]| {
@@ -32,7 +50,7 @@ pub(crate) fn try_fixes(report: &mut Report, files: &mut [File], settings: &Sett
         check(&files, &settings)
     };
     let sources = Sources::new(files.iter().map(|file| (file.id, &file.source)));
-    fix::withdraw(&sources, &mut report.diagnostics, &report.silenced, &tried);
+    fix::withdraw(&sources, &mut report.diagnostics, &report.silenced, &unwatched, &tried);
     exchange(report, files);
 }
 

@@ -68,6 +68,7 @@ const WORDS: &[&str] = &[
     "node.master",
     "node.roles",
     "NODE_ROLES",
+    "ELASTICSEARCH_NODE_TYPE",
     "nats.conf",
     "nats-server.conf",
     "retry_join",

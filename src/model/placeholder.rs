@@ -3,7 +3,7 @@
 use crate::yaml::{Entries, Node, Style, Value};
 
 /// Whether a string that should be free text (a name, an image, a label) holds a placeholder: `${X}`, `$(X)`, `$X`,
-/// `{{ x }}`, `{x}`, `_{_X_}_`, `@X@`, `#X#`, `%X%`, `%(x)s`, `%s`, `:x:`, `<x>`, `<path:x#y>`, `[[ x ]]`, `((x))`, `__X__`, or as a whole
+/// `{{ x }}`, `{x}`, `_{_X_}_`, `@X@`, `#X#`, `%name%`, `%(x)s`, `%s`, `:x:`, `<x>`, `<path:x#y>`, `[[ x ]]`, `((x))`, `__X__`, or as a whole
 /// `your-app`, `replace_name`, `ENC[what SOPS decrypts]` or `<whatever is to stand here>`.
 pub(crate) fn in_text(text: &str) -> bool {
     // Most texts have no such mark. All bytes are looked at, which many at a time are faster than to stop at the first.
@@ -18,7 +18,9 @@ pub(crate) fn in_text(text: &str) -> bool {
         || pairs()
             .any(|pair| matches!(pair, b"${" | b"$(" | b"{{" | b"[[" | b"<%" | b"<+" | b"%{" | b"#{" | b"%(" | b"%s"))
         || is_enclosed(text, '@', '@', |word| is_word(word) && !word.contains(' '))
-        || is_enclosed(text, '%', '%', is_constant)
+        || is_enclosed(text, '%', '%', |word| {
+            is_constant(word) || word.len() > 2 && is_word(word) && !word.contains(' ')
+        })
         || is_enclosed(text, '#', '#', |word| is_constant(word.trim_start_matches('_')))
         || is_enclosed(text, '<', '>', is_word)
         || is_enclosed(text, '<', '>', |word| word.starts_with("path:"))
@@ -60,11 +62,11 @@ pub(super) fn in_command(word: &str) -> bool {
 }
 
 /// Whether a string where a number, a boolean or a collection is due is a placeholder as a whole: also `REPLICAS`,
-/// `__replicas__`, `@replicas@`, and `ref+vault://…` of vals.
+/// `_REPLICAS_`, `__replicas__`, `@replicas@`, and `ref+vault://…` of vals.
 pub(super) fn is_value(text: &str) -> bool {
     let text = text.trim();
     in_text(text)
-        || text.len() > 1 && is_constant(text)
+        || text.len() > 1 && is_constant(text.trim_start_matches('_'))
         || text.starts_with("__") && text.ends_with("__")
         || is_enclosed(text, '@', '@', is_word)
         || is_request(text)

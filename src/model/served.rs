@@ -190,7 +190,10 @@ fn is_foreign(group: &str, kind: &str) -> bool {
     let first = |name: &str| lower(name.split(['.', '/']).next().unwrap_or(name));
     let own = SERVED.iter().flat_map(|served| served.versions).map(|version| version.name);
     !group.contains('.')
-        && own.chain(FOR_CORE).chain([kind]).all(|name| typing_mistakes(&lower(group), &first(name)) > 2)
+        && own
+            .chain(FOR_CORE)
+            .chain([kind])
+            .all(|name| typing_mistakes(&lower(group), &first(name)) > group.len().saturating_sub(1).min(2))
 }
 
 /// Whether a name is none of Kubernetes' kinds, and resembles one.

@@ -233,7 +233,10 @@ pub(crate) fn never_attaches(driver: &str) -> bool {
 pub(crate) fn names_file_system(name: &str) -> bool {
     const SYSTEMS: &[&str] = &[
         "nfs",
+        "nfs4",
+        "nfsclient",
         "efs",
+        "fsx",
         "cephfs",
         "azurefile",
         "azureblob",
@@ -245,7 +248,10 @@ pub(crate) fn names_file_system(name: &str) -> bool {
         "gcsfuse",
         "juicefs",
     ];
+    const IN_WORDS: &[&str] =
+        &["alicloud-nas", "azure-file", "ceph-filesystem", "file.csi.azure.com", "fuseim.pri/ifs", "nasplugin.csi"];
     // GKE's classes for Filestore.
     ["enterprise-rwx", "premium-rwx", "standard-rwx"].contains(&name)
         || name.split(|c: char| !c.is_ascii_alphanumeric()).any(|part| SYSTEMS.contains(&part))
+        || IN_WORDS.iter().any(|words| name.contains(words))
 }

@@ -74,7 +74,7 @@ fn of_openshift(LostPort { route, service, port, meant, .. }: &LostPort<'_>) -> 
         .label(format!("no port {asked}"))
         .help(match target {
             Some(target) => format!("write `targetPort: {target}`, if that is the port that is meant: {what}"),
-            None => format!("name another port: {what}"),
+            None => format!("name the port that is meant, or add it to the Service: {what}"),
         })
         .because(service.ports.first().map_or_else(|| service.object.title(), |port| port.place.span), "what it has")
         .about(route.subject())

@@ -2,12 +2,15 @@ use std::collections::BTreeMap;
 
 use crate::cluster::{Cluster, Of, WorkloadRef};
 use crate::finding::{Finding, Severity};
-use crate::model::Budget;
+use crate::model::{AutoscalerKind, Budget};
 
 pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
     // A drain leaves the pods of a DaemonSet where they are, and finds none of what is switched off.
     let is_passed_by = |it: WorkloadRef<'_>| {
-        it.is_per_node() || cluster.replicas_of(it).lowest == Some(0) && cluster.autoscalers_of(it).next().is_none()
+        let is_off = cluster
+            .autoscalers_of(it)
+            .all(|scaler| scaler.kind == AutoscalerKind::Horizontal && scaler.minimum() != Some(0));
+        it.is_per_node() || cluster.replicas_of(it).declared == Some(0) && is_off
     };
     let mut pairs = BTreeMap::new();
     for workload in cluster.workloads() {

@@ -105,12 +105,14 @@ fn keep_one(
     let allowed = [Limit::MinAvailable(min), Limit::MaxUnavailable(max)].map(|it| cluster.would_allow(budget, it));
     let breaks_minimum = matches!(allowed, [Some(by_min @ 1..), Some(by_max)] if by_min < by_max)
         && cluster.workloads_of_budget(budget).all(|it| cluster.fixed_replicas(it).is_some());
-    if is_amount(max) && !breaks_minimum && !cluster.would_block(budget, Limit::MaxUnavailable(max)) {
+    let is_counted = cluster.counts_pods(budget);
+    let is_usable = is_amount(min) && (is_counted || matches!(min.value, Amount::Count(_)));
+    if is_counted && is_amount(max) && !breaks_minimum && !cluster.would_block(budget, Limit::MaxUnavailable(max)) {
         (format!("keep `maxUnavailable: {}`, and {}", max.value, removal("minAvailable")), without("minAvailable"))
-    } else if is_amount(min) && !cluster.would_block(budget, Limit::MinAvailable(min)) {
+    } else if is_usable && !cluster.would_block(budget, Limit::MinAvailable(min)) {
         (format!("keep `minAvailable: {}`, and {}", min.value, removal("maxUnavailable")), without("maxUnavailable"))
     } else {
-        let help = format!("write `maxUnavailable: 1`, and {}", removal("minAvailable"));
-        (help, without("minAvailable").map(|repair| set_here(repair, max, 1)))
+        let help = format!("{}, and {}", cluster.one_at_a_time_advice(budget), removal("minAvailable"));
+        (help, without("minAvailable").filter(|_| is_counted).map(|repair| set_here(repair, max, 1)))
     }
 }

@@ -48,6 +48,15 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
             let help = "select the labels of the pod template, once one of them tells its pods from those of others";
             finding = finding.help(help).repair(None);
         }
+        if let NearMiss::OneLabel { key, actual: Some(_), .. } = &near
+            && cluster.would_select_others(near.workload(), selector, key)
+        {
+            let help = format!(
+                "select a label that only the pods of {} have: others have their `{key}`, too",
+                near.workload().title()
+            );
+            finding = finding.help(help).repair(None);
+        }
         // A StatefulSet had to name a Service, whether or not anybody calls it.
         let is_called = service.ports.is_empty() || !service.ports.iter().all(ServicePort::is_dummy);
         out.push(if is_called { finding } else { finding.severity(Severity::Info) });

@@ -690,6 +690,20 @@ fn a_diff_changes_nothing_and_can_be_applied() {
 }
 
 #[test]
+fn no_refusal_is_mended_into_a_blocked_drain_whichever_rules_are_selected() {
+    for (kept, is_mended) in [(1, true), (2, false)] {
+        let shop = format!(
+            "apiVersion: apps/v1\nkind: Deployment\nmetadata: {{name: shop}}\nspec:\n  replicas: '2'\n  selector: {{matchLabels: {{app: shop}}}}\n  \
+             template: {{metadata: {{labels: {{app: shop}}}}, spec: {{containers: [{{name: shop, image: 'shop.net/shop:1'}}]}}}}\n---\n\
+             apiVersion: policy/v1\nkind: PodDisruptionBudget\nmetadata: {{name: shop}}\n\
+             spec: {{minAvailable: {kept}, selector: {{matchLabels: {{app: shop}}}}}}\n"
+        );
+        let diff = run(&project(&[("shop.yaml", &shop)]), &["--diff", "--select", "wrong-type"]).1;
+        assert_eq!(diff.contains("+  replicas: 2"), is_mended, "{diff}");
+    }
+}
+
+#[test]
 fn a_hook_is_mended_with_its_grace_period_whichever_rules_are_selected() {
     for (seconds, needs_more) in [(10, false), (60, true)] {
         let hook = format!("shop:1, lifecycle: {{preStop: {{exec: {{command: [sh, -c, sleep, '{seconds}']}}}}}}");

@@ -540,7 +540,7 @@ fn an_error_is_an_info_where_a_command_takes_it_away() {
     let (guarded, nameless) = (format!("{TIDE}{budget}"), TIDE.replacen("{name: tide}", "{name: appName}", 1));
     let part = TIDE.replace("  selector: {matchLabels: {app: tide}}\n", "");
     let hooked = TIDE.replace("{sleep: {seconds: 20}}", "{exec: {command: [sleep, $WAIT]}}");
-    let blocks = "pdb-blocks-eviction";
+    let (blocks, open) = ("pdb-blocks-eviction", guarded.replace("  replicas: 1\n", ""));
     for (rule, manifests, command, (word, other)) in [
         ("object-rejected", &nameless, "sed -i 's|appName|tide|g' k8s/tide.yaml", ("appName", "version")),
         ("object-rejected", &nameless, "sed -i s/appName/tide/ k8s/tide.yaml", ("tide.yaml", "ebb.yaml")),
@@ -549,6 +549,7 @@ fn an_error_is_an_info_where_a_command_takes_it_away() {
         (blocks, &guarded, "sed -i 's/replicas: 1/replicas: 3/' k8s/*.yaml", ("k8s", "dev")),
         (blocks, &guarded, "cd k8s && sed -i 's/replicas: 1/replicas: 3/' tide.yaml", ("k8s", "dev")),
         (blocks, &guarded, "kubectl autoscale deploy/tide --min=3 --max=9", ("min=3", "min=1")),
+        (blocks, &open, "kubectl scale deploy/tide --replicas=3", ("tide", "ebb")),
         (blocks, &guarded, "kustomize edit set replicas tide=3", ("tide", "ebb")),
         ("prestop-unexpanded-variable", &hooked, "envsubst < k8s/tide.yaml", ("tide", "ebb")),
     ] {

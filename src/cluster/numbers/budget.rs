@@ -115,9 +115,15 @@ impl Cluster<'_> {
             "session",
             "actions",
         ];
-        /// Labels of the agents of Jenkins, and of Tekton's tasks.
-        const OF_BUILDS: &[(&str, &str)] =
-            &[("jenkins", "agent"), ("jenkins", "slave"), ("app.kubernetes.io/managed-by", "tekton-pipelines")];
+        /// Labels of the agents of Jenkins, of Tekton's tasks and of Dagster's runs.
+        const OF_BUILDS: &[(&str, &str)] = &[
+            ("jenkins", "agent"),
+            ("jenkins", "slave"),
+            ("app.kubernetes.io/managed-by", "tekton-pipelines"),
+            ("app.kubernetes.io/component", "run_worker"),
+        ];
+        /// How the keys of such labels begin, also of Airflow's and Prefect's.
+        const OF_RUNS: &[&str] = &["dagster/", "jenkins/", "kubernetes_pod_operator", "prefect.io/flow-run"];
         let labels = budget.body.selector.iter().flat_map(|selector| &selector.labels.entries);
         // `jobs-api` is a server.
         let wanted = budget.body.selector.iter().flat_map(Selector::wanted);
@@ -125,9 +131,13 @@ impl Cluster<'_> {
         let values = wanted.filter_map(|(_, value)| value.rsplit('-').next());
         let expressions = budget.body.selector.iter().flat_map(|selector| &selector.expressions);
         let keys = labels.map(|label| &label.key).chain(expressions.filter_map(|expression| expression.key.known()));
+        let is_of_runs = keys.clone().any(|key| OF_RUNS.iter().any(|start| key.starts_with(start)));
         let mut words = keys.flat_map(|key| key.split(['-', '_', '.', '/'])).chain(values);
         self.workloads_of_budget(budget).next().is_none()
-            && (is_of_builds || words.any(|word| OF_WORK.contains(&word)) || self.has_job_maker_near(budget.object))
+            && (is_of_builds
+                || is_of_runs
+                || words.any(|word| OF_WORK.contains(&word))
+                || self.has_job_maker_near(budget.object))
     }
 
     /// Whether a budget would let all pods of a workload go at once, too, if it selected them: then it changes nothing.
@@ -299,6 +309,9 @@ impl Cluster<'_> {
                 _ => (scale, resolve(amount, scale, Round::Up)?),
             },
         };
+        if desired > all && budget.selector.as_ref().is_some_and(|it| self.selects_unseen_pods(budget.object, it)) {
+            return None;
+        }
         let numbers = BudgetNumbers { matched, expected, desired, allowed: 0 };
         Some(BudgetNumbers { allowed: numbers.allowed_with(all), ..numbers })
     }

@@ -192,7 +192,7 @@ fn is_disabled(container: ContainerRef<'_>, variable: &str) -> bool {
 }
 
 /// The words of a script, without its comments and the ends of lines that go on.
-fn words_of(script: &str) -> impl Iterator<Item = &str> {
+pub(super) fn words_of(script: &str) -> impl Iterator<Item = &str> {
     let words = script.lines().flat_map(|line| line.split_whitespace().take_while(|word| !word.starts_with('#')));
     words.filter(|word| *word != "\\")
 }

@@ -45,8 +45,15 @@ impl Cluster<'_> {
 
     /// Whether a workload lists its nodes, and its pods may not be beside those of another one: fewer are left for them.
     pub(in crate::cluster) fn competes_for_nodes(&self, workload: WorkloadRef<'_>) -> bool {
+        let port = |it: WorkloadRef<'_>| self.host_port(it).map(|port| port.value);
+        let wants_port = |other: WorkloadRef<'_>| {
+            port(workload).is_some()
+                && port(other) == port(workload)
+                && !workload.is_called_as(other)
+                && self.listed(other, HOSTNAME).is_none()
+        };
         let is_rival = |other: WorkloadRef<'_>| {
-            (self.shuns(workload, other) || self.shuns(other, workload))
+            (self.shuns(workload, other) || self.shuns(other, workload) || wants_port(other))
                 && self.share_namespace(other.object, workload.object)
         };
         self.listed(workload, HOSTNAME).is_some() && self.all_workloads().take(MOST).any(is_rival)
@@ -56,10 +63,14 @@ impl Cluster<'_> {
     pub(in crate::cluster) fn counts_closed_domains(&self, workload: WorkloadRef<'_>) -> bool {
         let Some(PodTemplate { spec, labels, .. }) = self.template_of(workload) else { return false };
         let is_against_others = |term: &Term| term.selector.as_ref().is_some_and(|it| matches(it, labels) == Match::No);
+        let repels =
+            |other: WorkloadRef<'_>| self.shuns(other, workload) && self.share_namespace(other.object, workload.object);
         self.strict_constraints(workload).any(|constraint| {
             constraint.node_affinity_policy.known().is_some_and(|it| it == "Ignore")
                 && spec.node_keys().next().is_some()
                 || spec.affinity.anti_required.iter().any(is_against_others)
+                || !spec.affinity.with_required.is_empty()
+                || self.all_workloads().take(MOST).any(repels)
         })
     }
 

@@ -69,20 +69,6 @@ impl Cluster<'_> {
     /// Whether something else than its own probe keeps requests from a container before it answers: its `postStart` hook
     /// sleeps or waits for it in a loop, a sibling's probe or Dapr asks its port, or its pod waits for a load balancer's check.
     pub fn is_held_otherwise(&self, container: ContainerRef<'_>) -> bool {
-        let hook = container.lifecycle.as_ref().and_then(|lifecycle| lifecycle.post_start.as_ref()?.action.as_ref());
-        let waits = |script: &String| {
-            let has = |words: [&str; 2]| words.iter().any(|word| script.contains(word));
-            let has_word = |wanted: &str| script.split_whitespace().any(|word| word.rsplit('/').next() == Some(wanted));
-            has(["until ", "while ! "]) && has(["localhost", "127.0.0.1"]) || has_word("sleep") && !has_word("&")
-        };
-        let is_waiting = hook.is_some_and(|hook| match &hook.value {
-            Action::Exec { command } => {
-                let words = || command.iter().filter_map(Field::known);
-                let says = |part: &str| words().any(|word| word.contains(part));
-                words().any(waits) || says("--retry-connrefused") && (says("localhost") || says("127.0.0.1"))
-            }
-            action => matches!(action, Action::Sleep { .. }),
-        });
         let asks_it = |probe: &Probe| match probe.action.as_ref().map(|action| &action.value) {
             Some(Action::HttpGet { port, .. } | Action::TcpSocket { port }) => container
                 .ports
@@ -94,7 +80,7 @@ impl Cluster<'_> {
         let is_asked = || {
             self.containers(container.workload).filter_map(|it| it.container.readiness.as_ref()).any(|it| asks_it(it))
         };
-        is_waiting
+        container.is_held_by_hook()
             || is_asked()
             || self.is_awaited_by_dapr(container)
             || self.direct_target(container).is_some_and(|target| {

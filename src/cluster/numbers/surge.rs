@@ -98,7 +98,8 @@ impl Cluster<'_> {
         let says = |it: ContainerRef<'_>, so: &dyn Fn(&str) -> bool| it.words().flatten().any(so);
         // A Redis that may drop any key.
         let is_cache = |word: &str| word.contains("allkeys-");
-        self.containers(workload).any(|it| says(it, &has_bucket) || says(it, &is_cache))
+        self.containers(workload).any(|it| says(it, &has_bucket))
+            || self.main_container(workload).is_some_and(|it| says(it, &is_cache))
             || self.containers(workload).next().is_some() && self.containers(workload).all(|it| says(it, &watches))
     }
 
@@ -308,7 +309,17 @@ impl Cluster<'_> {
         // A plain `version` in a selector is mostly `v1` for good.
         let asked = term.selector.iter().flat_map(Selector::keys).filter(|key| key.contains('/'));
         let is_fixed = |key: &str| workload.selector.as_ref().is_some_and(|it| it.keys().any(|own| own == key));
-        own.chain(asked).any(|key| key.rsplit('/').next() == Some("version") && !is_fixed(key))
+        let is_tag = |key: &str| {
+            let value = self
+                .template_of(workload)
+                .and_then(|it| it.labels.value(key))
+                .filter(|it| it.len() > "v10".len() && it.contains(char::is_numeric));
+            value.is_some()
+                && self.containers(workload).any(|it| it.parsed_image().is_some_and(|image| image.tag == value))
+        };
+        let is_version = |key: &&str| key.rsplit('/').next() == Some("version");
+        let tagged = own.clone().chain(term.selector.iter().flat_map(Selector::keys)).filter(|key| is_tag(key));
+        own.chain(asked).filter(is_version).chain(tagged).any(|key| !is_fixed(key))
     }
 
     fn is_against_itself(&self, workload: WorkloadRef<'_>, term: &Term) -> bool {

@@ -34,7 +34,19 @@ const GUIDES: &[&str] =
     &["bgpd", "bird", "consul-registrator", "exabgp", "gobgpd", "keepalived", "nerve", "registrator"];
 
 /// What is in the names that people give to such programs.
-const OF_HELPERS: &[&str] = &["consume", "health", "horizon", "mailer", "queue", "schedule", "worker"];
+const OF_HELPERS: &[&str] = &[
+    "-agent",
+    "consume",
+    "cron-",
+    "delayed_job",
+    "health",
+    "horizon",
+    "mailer",
+    "queue",
+    "schedule",
+    "syslog",
+    "worker",
+];
 
 impl Cluster<'_> {
     /// Whether all that a hook does is to stop a process by a name that nothing ties to its container's server, so that it may be a helper's.

@@ -155,18 +155,20 @@ impl Cluster<'_> {
             let is_for_other = self.purpose_of(map) != self.purpose_of(own);
             (is_for_other, map.namespace() != own.namespace(), !self.is_of_production(map))
         };
-        let nearest = maps.clone().min_by(|one, other| {
-            self.distance(one, own).cmp(&self.distance(other, own)).then_with(|| oddness(one).cmp(&oddness(other)))
-        })?;
+        let placed: Vec<(Distance, &Object)> = maps.map(|map| (self.distance(map, own), map)).collect();
+        let least = placed.iter().map(|(distance, _)| *distance).min()?;
+        let near = placed.iter().filter(|(distance, _)| *distance == least).map(|(_, map)| *map);
+        let is_choice = placed.len() > 1 && least <= Distance::Near;
+        let nearest = near.min_by_key(|map| is_choice.then(|| oddness(map)))?;
         // As in `k8s/config/` and `k8s/apps/web/`.
         let is_the_only_one = || {
             own.namespace().is_some_and(|namespace| nearest.namespace() == Some(namespace))
-                && maps.count() == 1
+                && placed.len() == 1
                 && self.relations.scope.are_cousins(nearest, own)
                 && !self.are_for_other_places(nearest, own)
         };
         match &nearest.body {
-            Body::ConfigMap(map) if self.distance(nearest, own) <= Distance::Near || is_the_only_one() => Some(map),
+            Body::ConfigMap(map) if least <= Distance::Near || is_the_only_one() => Some(map),
             _ => None,
         }
     }

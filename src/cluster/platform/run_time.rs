@@ -45,7 +45,7 @@ fn rows() -> Vec<Row> {
 
 /// Whether a label that a template does not have may still be on its pods, with one of the values (none: any value).
 pub(in crate::cluster) fn may_come_later(key: &str, values: &[&str]) -> bool {
-    let last = || key.rsplit(['/', '-']).next().unwrap_or(key);
+    let last = || key.rsplit(['/', '-', '_', '.']).next().unwrap_or(key);
     KNOWN.labels.contains(key)
         || KNOWN.prefixes.iter().any(|prefix| key.starts_with(prefix.as_str()))
         || values.iter().any(|value| KNOWN.members.contains(*value))
@@ -70,6 +70,7 @@ mod tests {
     fn elected_members_are_labelled_while_they_run() {
         assert!(may_come_later("statefulset.kubernetes.io/pod-name", &["db-0"]));
         assert!(may_come_later("spilo-role", &["master"]));
+        assert!(may_come_later("redis_role", &["master"]));
         assert!(may_come_later("vault-active", &["true"]));
         assert!(!may_come_later("role", &["frontend"]));
         assert!(!may_come_later("app", &["master"]));

@@ -167,8 +167,7 @@ impl Cluster<'_> {
                 && !ports.iter().any(may_lead)
                 && self.is_only_service(route.object, service, &port.value)
                 && !self.has_canary(service.object, &backend.service);
-            let only = ports.first().filter(|_| ports.len() == 1);
-            let meant = ports.iter().find(|own| number.is_some() && own.port.known() == number.as_ref()).or(only);
+            let meant = ports.iter().find(|own| number.is_some() && own.port.known() == number.as_ref());
             is_certain.then_some(LostPort { route, service, port, meant, lacks: None, is_heard: false })
         })
     }

@@ -265,8 +265,14 @@ impl Cluster<'_> {
                 && !holds(&INJECTED_PORTS, name)
                 && self.workloads_of_service(service).all(|workload| !self.may_declare(workload, name, protocol));
             let is_misplaced = || self.workloads_of_service(service).any(|it| self.has_stray_field(it, "ports"));
-            (unresolved && !is_injected() && !is_misplaced() && !self.may_find_elsewhere(service, name, protocol))
-                .then_some((port, name.as_str()))
+            let has_others =
+                || service.selector.as_ref().is_some_and(|it| self.selects_unseen_pods(service.object, it));
+            (unresolved
+                && !is_injected()
+                && !is_misplaced()
+                && !has_others()
+                && !self.may_find_elsewhere(service, name, protocol))
+            .then_some((port, name.as_str()))
         })
     }
 

@@ -248,9 +248,10 @@ fn is_part_of_course(name: &str) -> bool {
 /// Whether what an environment asks for says something about another one, by their folders. What production has, a
 /// smaller environment beside it goes without on purpose, and so does a variant below, or one for a single pod.
 pub(crate) fn speaks_for(theirs: &str, ours: &str) -> bool {
-    const FOR_ONE: &[&str] = &["all-in-one", "monolith", "single-node", "standalone"];
-    let is_for_one = |folders: &str| folders.split('/').any(|folder| FOR_ONE.contains(&folder));
-    if is_for_one(ours) && !is_for_one(theirs) {
+    let has = |folders: &str, names: &[&str]| folders.split('/').any(|folder| names.contains(&folder));
+    if has(ours, &["all-in-one", "monolith", "single-node", "standalone"])
+        && has(theirs, &["cluster", "ha", "microservices"])
+    {
         return false;
     }
     let (mut theirs, mut ours) =

@@ -139,7 +139,8 @@ impl Cluster<'_> {
     /// Whether a Service is called after workers that answer no requests, has no other pods, and no client in sight.
     pub fn is_before_workers(&self, service: Of<'_, Service>) -> bool {
         let may_only_fetch = |it: ContainerRef<'_>| {
-            only_fetches(it) || it.workload.is_only_a_worker() && it.ports.is_empty() && it.probes().next().is_none()
+            let says_nothing = it.ports.is_empty() && it.probes().next().is_none() && it.words().next().is_none();
+            only_fetches(it) || it.workload.is_only_a_worker() && says_nothing
         };
         is_called_a_worker(service.object.name())
             && self.is_inside(service)

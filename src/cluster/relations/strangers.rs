@@ -1,5 +1,5 @@
 //! Pods that a selector may take in though no workload near it makes them: those of operators, of releases, and of Jobs in
-//! other folders. They are only a reason against advice, never for a finding.
+//! other folders. They are only a reason against advice or a finding, never for one.
 
 use std::sync::Arc;
 
@@ -196,6 +196,15 @@ impl Cluster<'_> {
                 namespace.as_deref().zip(from.namespace()).map_or(!stranger.is_workload, |(its, own)| its == own);
             (is_here && matches(selector, &stranger.labels) == Match::Yes).then_some(&**stranger)
         })
+    }
+
+    /// Whether a selector asks for the pods of a database's operator, or for all of a release beside it.
+    pub(in crate::cluster) fn selects_unseen_pods(&self, from: &Object, selector: &Selector) -> bool {
+        let is_asked_for = |custom: &Object| {
+            custom.kind.value == "HelmRelease" && selector.wanted().eq([("app.kubernetes.io/instance", custom.name())])
+        };
+        self.strangers(from, selector).any(|it| it.sort == Sort::Guarded)
+            || self.has_custom_resource_near(from, is_asked_for)
     }
 
     /// Whether a budget selects such pods that end by themselves.

@@ -26,10 +26,12 @@ impl Cluster<'_> {
         let ends = one.name().rsplit_once('-').zip(other.name().rsplit_once('-'));
         let are_called_so =
             ends.is_some_and(|(a, b)| a.0 == b.0 && a.1 != b.1 && is_environment(a.1) && is_environment(b.1));
-        let [ours, theirs] =
-            [one, other].map(|it| it.metadata.annotations.value("configsync.gke.io/cluster-name-selector"));
+        let chosen = |key| one.metadata.annotations.value(key).zip(other.metadata.annotations.value(key));
         let are_apart = |(a, b): (&str, &str)| a.split(',').all(|a| b.split(',').all(|b| a.trim() != b.trim()));
-        ours.zip(theirs).is_some_and(are_apart)
+        ["configsync.gke.io/cluster-name-selector", "configmanagement.gke.io/cluster-selector"]
+            .into_iter()
+            .filter_map(chosen)
+            .any(are_apart)
             || are_other_places(self.purposes.folder(one.span), self.purposes.folder(other.span))
             || one.span.source != other.span.source
                 && (is_tried_beside(one, other) || is_tried_beside(other, one) || are_called_so)

@@ -224,6 +224,15 @@ impl Cluster<'_> {
         !self.selects_others(workload, selector) && self.strangers(workload.object, selector).next().is_none()
     }
 
+    /// Whether a selector would match the pods of another workload, too, with the value that those of one have for a key.
+    /// Those that share the name of their application are its versions.
+    pub fn would_select_others(&self, workload: WorkloadRef<'_>, selector: &Selector, key: &str) -> bool {
+        let Some(own) = self.template_of(workload).and_then(|pods| pods.labels.get(key)) else { return false };
+        let mut mended = selector.clone();
+        mended.labels.entries.iter_mut().filter(|label| label.key == key).for_each(|label| label.clone_from(own));
+        !matches!(key.rsplit(['/', '-']).next(), Some("app" | "name")) && self.selects_others(workload, &mended)
+    }
+
     /// How a budget for the pods of a workload leaves out those of an operator, or of a Job elsewhere.
     pub(super) fn step_for_strangers(&self, workload: WorkloadRef<'_>) -> Option<String> {
         let stranger = self.strangers(workload.object, workload.body.selector.as_ref()?).next()?;

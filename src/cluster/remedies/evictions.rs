@@ -260,7 +260,8 @@ impl Cluster<'_> {
         }
         let apart = self.step_for_job(budget, workload).or_else(|| self.step_for_strangers(workload));
         let apart = apart.map(|how| format!("but select the pods {how}"));
-        let (step, repair) = self.minding_waits([workload], with_step((step, repair), apart));
+        let first = apart.or_else(|| self.step_for_missing_pods(workload));
+        let (step, repair) = self.minding_waits([workload], with_step((step, repair), first));
         if !self.would_block_pods_of(budget, workload) {
             return match self.step_for_placeholder(budget, [workload]) {
                 Some(first) => (format!("{step}; {first}"), None),

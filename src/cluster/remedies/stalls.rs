@@ -1,5 +1,6 @@
 //! What has to come with a budget, or with strict spreading, so that drains still end.
 
+use crate::cluster::platform::pin::Tie;
 use crate::cluster::{Cluster, Feature, Lack, Of, Topology, Unspread, WorkloadRef};
 use crate::finding::Finding;
 use crate::model::Budget;
@@ -57,8 +58,12 @@ impl Cluster<'_> {
             "let its pods run on several nodes"
         } else if self.lacks_of(workload).iter().any(Lack::is_overdrawn) {
             "make room for all its pods in their ResourceQuota"
+        } else if self.may_lack_places(workload, pods) {
+            "see that each of its pods has a place"
+        } else if matches!(self.tie_of(workload), Some(Tie::Company)) {
+            "see that the pods which its `podAffinity` requires run on several nodes"
         } else {
-            self.most_that_fit(workload).filter(|places| *places < pods).map(|_| "give each of its pods a place")?
+            return None;
         };
         Some(format!("but first {first}, or it blocks a drain"))
     }
@@ -95,7 +100,7 @@ impl Cluster<'_> {
                 spec.spread.is_empty() && self.rollouts_of(workload).any(|it| it.replicas > 1 && it.unavailable == 0);
             let update = if keeps_all { ", and an update needs a place more, or `maxUnavailable: 1`" } else { "" };
             Some(format!("each pod then waits until it can be apart from all others{update}"))
-        } else if self.counts_closed_domains(workload) {
+        } else if self.counts_closed_domains(workload) && spec.affinity.with_required.is_empty() {
             Some("pods then wait for zones or nodes that count, though they may not run there".to_owned())
         } else if self.counts_on_domains(workload) {
             Some("pods then wait where there are fewer zones or nodes than `minDomains`".to_owned())
@@ -116,19 +121,24 @@ impl Cluster<'_> {
     /// What has to be so before a workload gets a budget: a pod that never starts would use it up.
     pub(super) fn room_for_budget(&self, workload: WorkloadRef<'_>) -> Option<&'static str> {
         let pods = self.replicas_of(workload).lowest?;
-        let usual_places = || match self.keeps_apart(workload).filter(|_| self.places_for(workload).is_none())?.0 {
-            Topology::Node => None,
-            Topology::Zone => Some(3),
-            Topology::Region => Some(1),
-        };
-        let are_few = self.most_that_fit(workload).into_iter().chain(usual_places()).any(|places| places < pods);
-        if are_few || self.competes_for_nodes(workload) {
+        if self.may_lack_places(workload, pods) {
             Some("each of them has a place apart from the others: while one is Pending, it allows no eviction")
         } else if self.lacks_of(workload).iter().any(Lack::is_overdrawn) {
             Some("their ResourceQuota has room for all: while one is missing, it allows no eviction")
         } else {
             self.has_quota_of_budgets(workload).then_some("the ResourceQuota allows one more")
         }
+    }
+
+    /// Whether some of so many pods of a workload may find no node.
+    fn may_lack_places(&self, workload: WorkloadRef<'_>, pods: i64) -> bool {
+        let usual_places = || match self.keeps_apart(workload).filter(|_| self.places_for(workload).is_none())?.0 {
+            Topology::Node => None,
+            Topology::Zone => Some(3),
+            Topology::Region => Some(1),
+        };
+        self.most_that_fit(workload).into_iter().chain(usual_places()).any(|places| places < pods)
+            || self.competes_for_nodes(workload)
     }
 
     /// Also for a constraint that misses the pods today: the next fix mends that.

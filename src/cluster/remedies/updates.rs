@@ -45,6 +45,10 @@ impl Cluster<'_> {
             let help = "let a Service lead to the pod, in place of a port of its node; or put up with a gap";
             return (format!("{help}: {gap}"), None);
         }
+        // No strategy starts a pod for which there is no node.
+        if self.nodes_with_port_for(workload).is_some_and(|nodes| nodes < pods) {
+            return (format!("let its pods run on {pods} nodes or more, or run fewer; then {ONE_LESS}"), None);
+        }
         let (numbers, repair) = if self.is_kept_on_one_node(workload) || workload.has_weighted_step() {
             // On one node it brings a gap, which is better than no update.
             let one_by_one = workload.set_rolling(stop_first(), &[("maxSurge", 0), ("maxUnavailable", 1)]);

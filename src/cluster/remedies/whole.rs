@@ -121,7 +121,11 @@ impl Cluster<'_> {
         let more = self.at_once(after, pods_after) > self.at_once(workload, pods);
         // One pod that stops first may be meant. Several that all do are an outage.
         let is_new = !self.drops_all(workload, pods) || pods_after > pods;
-        let gap = !workload.is_per_node() && self.drops_all(after, pods_after) && is_new;
+        let gap = if workload.is_per_node() {
+            body.strategy.rolling.as_ref().is_some_and(|it| it.max_unavailable.known() == Some(&Amount::Percent(100)))
+        } else {
+            self.drops_all(after, pods_after) && is_new
+        };
         let gap = gap || self.several_down(after).is_some() && self.several_down(workload).is_none();
         // An update that keeps a pod waits for another one to be there, and to be Ready.
         let keeps_one = self.drops_all(workload, pods) && !self.drops_all(after, pods_after);

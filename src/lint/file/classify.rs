@@ -221,6 +221,8 @@ fn has_placeholder(line: &str) -> bool {
     let value = item.split_once(": ").map_or("", |(_, value)| value.trim());
     let is_marked = value.ends_with(':') && has_word_in_colons(value)
         || value.strip_prefix('@').and_then(|rest| rest.split_once('@')).is_some_and(|(name, _)| !name.contains(' '))
+        // Not a format of dates, as `%Y%m%d` is.
+        || value.strip_prefix('%').and_then(|rest| rest.split_once('%')).is_some_and(|(name, rest)| name.len() > 2 && !name.contains(' ') && !rest.starts_with(char::is_alphanumeric))
         || value.starts_with("[[") && value.contains("]]") && !value.ends_with(']')
         || value.starts_with(['[', '{']) && value.contains("${") && !value.contains(['"', '\''])
         || is_in(value, "${", "}") && value.contains(" : ")

@@ -34,8 +34,10 @@ impl File {
         }
         let span = Span::new(id, range.start, range.end);
         let spanned = |text: &str| Spanned { value: text.to_owned(), span, key: span };
-        // An autoscaler is mostly called after what it scales.
-        let name = model::scales_pods(kind).then(|| classify::of_metadata(document, "name:")).flatten();
+        // An autoscaler is mostly called after what it scales, and a release gives its pods its name.
+        let name = (model::scales_pods(kind) || kind == "HelmRelease")
+            .then(|| classify::of_metadata(document, "name:"))
+            .flatten();
         let name = name.map_or(Field::Absent, |name| Field::Set(spanned(name)));
         self.objects.push(Object {
             api_version: spanned(api_version),

@@ -65,9 +65,11 @@ fn patcher_of(source: &Source, repositories: &Repositories) -> Option<String> {
     Some(format!("; but `{}` takes this file as a patch", repositories.script_with(source.location(), is_it)?))
 }
 
-/// A `kubectl autoscale`, `kustomize edit` or `sed` that leaves several pods of the workload at a place.
+/// A `kubectl autoscale`, `kustomize edit` or `sed` that leaves several pods of the workload at a place; or a `kubectl scale`,
+/// where no apply takes them away again.
 fn scaler_of(place: Span, file: &File, repositories: &Repositories) -> Option<String> {
-    let name = locate::object_at(file, place).filter(|it| matches!(it.body, Body::Workload(_)))?.name();
+    let object = locate::object_at(file, place)?;
+    let (name, Body::Workload(workload)) = (object.name(), &object.body) else { return None };
     let is_several = |pods: &str| pods.parse::<u32>().is_ok_and(|pods| pods > 1);
     let raises =
         |(old, new): (&str, &str)| old == "replicas: 1" && new.strip_prefix("replicas: ").is_some_and(is_several);
@@ -75,7 +77,9 @@ fn scaler_of(place: Span, file: &File, repositories: &Repositories) -> Option<St
         let has_several = |key: &str| {
             command.split([' ', '=', '"', '\'']).skip_while(|word| *word != key).nth(1).is_some_and(is_several)
         };
-        words(head_behind(" autoscale ", command)).any(|word| word == name) && has_several("--min")
+        let names_it = |verb| words(head_behind(verb, command)).any(|word| word == name);
+        names_it(" autoscale ") && has_several("--min")
+            || workload.replicas.is_absent() && names_it(" scale ") && has_several("--replicas")
             || command.contains(" edit set replicas ") && has_several(name)
             || edits(command, &file.source).any(raises)
     };

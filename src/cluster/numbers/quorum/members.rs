@@ -5,11 +5,11 @@ use std::sync::LazyLock;
 use serde::Deserialize;
 
 use super::Even;
+use crate::cluster::numbers::own_delay::words_of;
 use crate::cluster::platform::data::rows;
 use crate::cluster::platform::image::{Image, is_sidecar};
 use crate::cluster::relations::select::Match;
 use crate::cluster::{Cluster, ContainerRef, WorkloadRef};
-use crate::model::Mount;
 
 static SYSTEMS: LazyLock<Vec<System>> = LazyLock::new(|| rows(include_str!("../../../../data/quorum.yaml")));
 
@@ -105,17 +105,21 @@ impl Cluster<'_> {
     pub(super) fn member_of<'c>(&'c self, workload: WorkloadRef<'c>) -> Option<Member<'c>> {
         self.containers(workload).find_map(|container| {
             let member = self.member(container).filter(|_| !is_sidecar(container.container))?;
-            let is_off = |word: &String| {
-                let files = self.mounted_files(container);
-                let may_say = |text: &str| text.contains(word) || text.contains("include");
-                let flags =
-                    member.system.also.iter().filter(|flag| container.words().flatten().any(|it| says(it, flag)));
-                // The only flag is the one that names the file.
-                flags.count() == 1
-                    && files.iter().any(|file| container.words().flatten().any(|it| it.ends_with(&file.path)))
-                    && !files.iter().any(|file| may_say(&file.text.value))
-            };
-            (!member.system.in_files.as_ref().is_some_and(is_off)).then_some(member)
+            let Some(word) = &member.system.in_files else { return Some(member) };
+            let words = || container.words().flatten();
+            let mut flags = member.system.also.iter().filter(|flag| words().any(|it| says(it, flag)));
+            // Unless the only flag is the one that names the file.
+            if !flags.all(|flag| ["-c", "--config"].contains(&flag.as_str())) {
+                return Some(member);
+            }
+            let files = self.mounted_files(container);
+            let has = |word: &str| files.iter().any(|file| has_setting(&file.text.value, word));
+            let is_known = files.iter().any(|file| words().any(|it| it.ends_with(&file.path)));
+            match (has(word), is_known && !has("include")) {
+                (true, _) => Some(member),
+                (false, true) => None,
+                (false, false) => Some(Member { votes: Match::Unknown, ..member }),
+            }
         })
     }
 
@@ -148,14 +152,26 @@ impl Cluster<'_> {
                         .inline
                         .as_ref()
                         .is_some_and(|inline| says_inline(inline, &settings) || is_in_file(inline)));
-            let votes = system.role.as_ref().map_or(Match::Yes, |role| votes_in(role, &settings, &container.mounts));
+            let may_be_told = |role: &Role| {
+                let is_mounted = |file: &String| {
+                    container.mounts.iter().any(|it| it.path.trim_end_matches('/').ends_with(file.as_str()))
+                };
+                role.files.iter().any(is_mounted) || role.settings.iter().any(is_written)
+            };
+            let votes = system.role.as_ref().map_or(Match::Yes, |role| votes_in(role, &settings, || may_be_told(role)));
             (is_member && votes != Match::No).then_some(Member { container, system, votes, settings })
         })
     }
 
     /// The words of a container's command and arguments, and its variables as `NAME=value`, the one that holds first.
     pub(super) fn settings_of(&self, container: ContainerRef<'_>) -> Vec<String> {
-        let words = container.words().flatten().flat_map(str::split_whitespace).map(str::to_owned);
+        let all = || container.words().flatten().flat_map(words_of);
+        // A host may be called as a program: `redis-cli -h redis-sentinel`.
+        let words = std::iter::once("")
+            .chain(all())
+            .zip(all())
+            .filter(|(before, _)| *before != "-h")
+            .map(|(_, word)| word.to_owned());
         let variables = self.written_variables(container).into_iter().rev();
         words.chain(variables.map(|it| format!("{}={}", it.name, it.text.unwrap_or("")))).collect()
     }
@@ -188,7 +204,11 @@ impl Member<'_> {
         let are_halves = ends.is_some_and(|ends| ends.iter().all(|end| HALVES.contains(end)))
             || theirs == Some((self.container.workload.object.name(), "sentinel"));
         // MongoDB's manual calls every replica set so.
-        let are_alike = |(own, theirs)| own == theirs && (own != "rs0" || ends.is_some());
+        let is_part = |one: Option<(&str, &str)>, of: ContainerRef<'_>| {
+            one.is_some_and(|(stem, end)| stem == of.workload.object.name() && ["arb", "hidden"].contains(&end))
+        };
+        let are_kin = ends.is_some() || is_part(own, other.container) || is_part(theirs, self.container);
+        let are_alike = |(own, theirs)| own == theirs && (own != "rs0" || are_kin);
         self.system.name == other.system.name && self.group().zip(other.group()).map_or(are_halves, are_alike)
     }
 
@@ -246,16 +266,15 @@ fn says_inline(inline: &Inline, settings: &[String]) -> bool {
         .any(|variable| inline.says.iter().any(|text| has_setting(variable, text)))
 }
 
-fn votes_in(role: &Role, words: &[String], mounts: &[Mount]) -> Match {
+/// `may_be_told` tells whether the role may be set where it is not read here.
+fn votes_in(role: &Role, words: &[String], may_be_told: impl Fn() -> bool) -> Match {
     let value = words.iter().find_map(|word| {
         let (name, value) = word.split_once('=')?;
         role.settings.iter().any(|setting| setting == name).then_some(value)
     });
-    let is_mounted =
-        |file: &String| mounts.iter().any(|mount| mount.path.trim_end_matches('/').ends_with(file.as_str()));
     match value {
         Some(value) if role.voting.iter().any(|voting| value.contains(voting.as_str())) => Match::Yes,
-        None if role.default && role.files.iter().any(is_mounted) => Match::Unknown,
+        None if role.default && may_be_told() => Match::Unknown,
         None if role.default => Match::Yes,
         _ => Match::No,
     }

@@ -81,7 +81,10 @@ impl Cluster<'_> {
         let Some(mount) = used.or_else(|| mounts.next()) else {
             let elsewhere = {
                 let lasting = volumes.iter().filter(|it| it.lasts() && !it.is_on_every_node()).map(|it| &it.name);
-                lasting.chain(&container.workload.claim_names).any(|name| !self.is_unmounted(container.workload, name))
+                let workload = container.workload;
+                let is_partial = || workload.selector.is_none() || self.has_placeholders(workload);
+                lasting.chain(&workload.claim_names).any(|name| !self.is_unmounted(workload, name))
+                    || workload.claim_templates > 0 && is_partial()
             };
             let missed = || {
                 let usual = official.and_then(|image| mounted_elsewhere(container, system, &image, volumes));
