@@ -50,7 +50,7 @@ impl Cluster<'_> {
             port(workload).is_some()
                 && port(other) == port(workload)
                 && !workload.is_called_as(other)
-                && self.listed(other, HOSTNAME).is_none()
+                && (self.listed(other, HOSTNAME).is_none() || self.name_same_node(workload, other))
         };
         let is_rival = |other: WorkloadRef<'_>| {
             (self.shuns(workload, other) || self.shuns(other, workload) || wants_port(other))
@@ -72,6 +72,12 @@ impl Cluster<'_> {
                 || !spec.affinity.with_required.is_empty()
                 || self.all_workloads().take(MOST).any(repels)
         })
+    }
+
+    /// Whether two workloads ask for nodes by one value.
+    fn name_same_node(&self, one: WorkloadRef<'_>, other: WorkloadRef<'_>) -> bool {
+        let Some((own, theirs)) = self.template_of(one).zip(self.template_of(other)) else { return false };
+        own.spec.node_values().any(|value| theirs.spec.node_values().any(|it| it == value))
     }
 
     /// Whether the pods of a workload have to keep off those of another one.
