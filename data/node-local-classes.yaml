@@ -7,3 +7,6 @@
 - {name: topolvm-provisioner, source: "https://github.com/topolvm/topolvm"}
 - {name: lvms-vg1, source: "https://github.com/openshift/lvm-operator"}
 - {name: local-hostpath, source: "https://github.com/openebs/dynamic-localpv-provisioner"}
+- {name: csi-hostpath-sc, source: "https://github.com/kubernetes-csi/csi-driver-host-path"}
+- {name: openebs-lvmpv, source: "https://github.com/openebs/lvm-localpv"}
+- {name: openebs-zfspv, source: "https://github.com/openebs/zfs-localpv"}

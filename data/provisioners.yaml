@@ -3,6 +3,8 @@
 - {name: kubernetes.io/no-provisioner, reach: node, source: "https://kubernetes.io/docs/concepts/storage/storage-classes/#local"}
 - {name: microk8s.io/hostpath, reach: node, source: "https://github.com/canonical/microk8s-core-addons/blob/main/addons/hostpath-storage/storage.yaml"}
 - {name: k8s.io/minikube-hostpath, reach: node, source: "https://github.com/kubernetes/minikube/blob/master/deploy/addons/storageclass/storageclass.yaml"}
+- {name: docker.io/hostpath, reach: node, source: "https://docs.docker.com/desktop/use-desktop/kubernetes/"}
+- {name: hostpath.csi.k8s.io, reach: node, source: "https://github.com/kubernetes-csi/csi-driver-host-path"}
 - {name: openebs.io/local, reach: node, source: "https://github.com/openebs/dynamic-localpv-provisioner"}
 - {name: local.csi.openebs.io, reach: node, source: "https://github.com/openebs/lvm-localpv"}
 - {name: zfs.csi.openebs.io, reach: node, source: "https://github.com/openebs/zfs-localpv"}

@@ -20,6 +20,7 @@
 # names_unless_told  the same where no setting says what they do
 # group       settings that name the group: other workloads with the same name in them are a part of it
 # peers       parts of the names of variables by which published images learn of other members, unless a file or a command tells
+# peer_flags  the flags that do so, where the server of a Deployment is started with nothing but flags
 # even        how bad an even number is: `warning` (the default; two are an error), `groups` (members vote in groups of
 #             three or so, or leave one out, so that only two are an error), or `info`
 # leaves      whether a member that stops in order leaves the group, which then counts anew
@@ -31,6 +32,7 @@
   images: [etcd, etcd-development]
   without: [etcdctl, etcdutl, grpc-proxy, gateway]
   peers: [CLUSTER, CONFIG_FILE, DISCOVERY, PEER]
+  peer_flags: [--config-file, --discovery, --discovery-endpoints, --discovery-srv, --initial-cluster]
   group: [--discovery-srv, ETCD_DISCOVERY_SRV]
   admits: etcdctl member add
   admits_with: [--discovery, ETCD_DISCOVERY]

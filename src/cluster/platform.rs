@@ -27,6 +27,7 @@ pub(super) mod own_image;
 mod package_manager;
 mod packed;
 pub(super) mod pin;
+mod post_start;
 mod postgres;
 pub(super) mod process;
 pub(super) mod refusal;

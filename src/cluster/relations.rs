@@ -36,7 +36,7 @@ mod scraped;
 pub(super) mod select;
 pub(super) mod server_side;
 pub(super) mod strangers;
-mod tried;
+pub(super) mod tried;
 pub(super) mod unread;
 pub(super) mod webhooks;
 

@@ -54,8 +54,14 @@ pub(super) fn in_command(word: &str) -> bool {
         ["__", "#{", "<path:", "<%", "<+", "ENC["].iter().any(|mark| rest.starts_with(mark))
             || name.is_some_and(|(name, _)| name.len() > 2 && is_constant(name))
     };
+    // Terraform's `${drain}`: variables of a container are in capitals.
+    let is_all = |(open, close): (&str, char)| {
+        let name = word.strip_prefix(open).and_then(|rest| rest.strip_suffix(close));
+        name.is_some_and(|name| name.len() > 2 && name.bytes().all(|it| it.is_ascii_lowercase() || it == b'_'))
+    };
     // Elsewhere in a script these may be its own.
     word.split("sleep ").any(is_marked)
+        || [("${", '}'), ("{", '}'), ("<", '>')].into_iter().any(is_all)
         || word.starts_with("${") && word.contains(":=") && !word.contains(' ')
         || word.contains("{{") && word.contains("}}")
         || is_enclosed(word, '@', '@', is_constant)
@@ -89,12 +95,17 @@ fn is_request(text: &str) -> bool {
 
 /// `{REPLICAS}` or `{{ replicas }}` without quotes is a mapping for YAML, and `[[replicas]]` a list in a list.
 pub(super) fn is_braces(node: Node<'_>) -> bool {
-    if only(node).and_then(only).is_some_and(|word| matches!(word.value(), Value::Str(_))) {
+    if is_brackets(node) || only(node).and_then(only).is_some_and(|word| matches!(word.value(), Value::Str(_))) {
         return true;
     }
     let is_lone =
         |mut entries: Entries<'_>| entries.len() == 1 && entries.all(|entry| entry.value.value() == Value::Null);
     node.value() == Value::Mapping && node.style() == Style::Flow && is_lone(node.entries())
+}
+
+/// `[IMAGE]` without quotes is a list for YAML.
+fn is_brackets(node: Node<'_>) -> bool {
+    only(node).is_some_and(|word| word.text().len() > 2 && is_constant(word.text()))
 }
 
 /// The only item of a list in brackets.

@@ -75,6 +75,17 @@ pub struct Expression {
 }
 
 impl Expression {
+    /// The operator that was meant by one which does not exist. Any other word may be for a script to replace.
+    pub fn meant_operator(&self) -> Option<&'static str> {
+        match self.other_operator.as_ref()?.to_ascii_lowercase().as_str() {
+            "in" | "equal" | "equals" | "=" | "==" => Some("In"),
+            "notin" | "not in" | "notequal" | "notequals" | "!=" => Some("NotIn"),
+            "exists" | "exist" => Some("Exists"),
+            "doesnotexist" | "doesnotexists" | "notexists" => Some("DoesNotExist"),
+            _ => None,
+        }
+    }
+
     /// How messages show it, `app In [web, api]`; `None` when a part of it is only known later.
     pub fn written(&self) -> Option<String> {
         let (key, operator) = (self.key.known()?, self.operator.known()?);

@@ -7,15 +7,13 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         else {
             continue;
         };
-        let (Some(killed), Some(ready)) = (liveness.gives_up_after(), readiness.starts_after()) else { continue };
+        let killed = container.held_at_start().and_then(|held| liveness.gives_up_behind(held));
+        let (Some(killed), Some(ready)) = (killed, readiness.starts_after()) else { continue };
         // Another command may succeed long before the server answers, and a file may come long after.
         let looks_aside = (liveness.runs_a_command() || readiness.asks_no_server())
             && !container.asks_the_same(liveness, readiness)
             || cluster.passes_early(container, liveness);
         if killed > ready || looks_aside || liveness.asks_less_than(readiness) || liveness.action.is_none() {
-            continue;
-        }
-        if container.waits_at_start() {
             continue;
         }
         let waits = readiness.initial_delay.place().unwrap_or_else(|| readiness.block.place());

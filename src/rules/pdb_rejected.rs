@@ -6,8 +6,11 @@ use crate::words::{BY_PATCH, write_instead, write_number};
 
 pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
     for budget in cluster.budgets() {
-        let Some(refusal) = cluster.budget_refusal(budget) else { continue };
-        let refused = format!("the API server refuses {}, so it guards nothing", budget.title());
+        let Some(refusal) = cluster.budget_refusal(budget) else {
+            out.extend(wrong_operator(budget));
+            continue;
+        };
+        let refused = refused(budget);
         let blocks = cluster.would_block_once_valid(budget);
         let finding = match refusal {
             BudgetRefusal::RemovedApi(version) => Finding::at(
@@ -73,6 +76,21 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         };
         out.push(finding.about(budget.subject()));
     }
+}
+
+fn refused(budget: Of<'_, Budget>) -> String {
+    format!("the API server refuses {}, so it guards nothing", budget.title())
+}
+
+/// Which pods such a selector will take is not worked out, so there is no fix.
+fn wrong_operator(budget: Of<'_, Budget>) -> Option<Finding> {
+    let mut expressions = budget.selector.iter().flat_map(|selector| &selector.expressions);
+    let (word, meant) = expressions.find_map(|it| it.other_operator.as_ref().zip(it.meant_operator()))?;
+    let finding =
+        Finding::at(word.place(), format!("{}: a selector has no `operator: {}`", refused(budget), word.value))
+            .label("not an operator")
+            .help(format!("write `operator: {meant}`, and check again before you apply it: it then holds pods"));
+    Some(finding.about(budget.subject()))
 }
 
 /// The same budget in the version that is served, with an amount that lets a pod go.

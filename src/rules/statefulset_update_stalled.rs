@@ -43,8 +43,9 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         } else {
             (format!("reaches none of its {}", count(replicas, "pod")), Severity::Warning)
         };
-        // A part of the pods is a canary, and members with data or a vote may be updated by hand.
-        let is_forgotten = first >= replicas && !cluster.keeps_data(workload) && !cluster.may_vote(workload);
+        // A part of the pods is a canary. An only pod, and members with data or a vote, may be updated by hand.
+        let is_by_hand = replicas == 1 || cluster.keeps_data(workload) || cluster.may_vote(workload);
+        let is_forgotten = first >= replicas && !is_by_hand;
         out.push(
             Finding::at(
                 partition.place(),

@@ -540,6 +540,7 @@ fn an_error_is_an_info_where_a_command_takes_it_away() {
     let (guarded, nameless) = (format!("{TIDE}{budget}"), TIDE.replacen("{name: tide}", "{name: appName}", 1));
     let part = TIDE.replace("  selector: {matchLabels: {app: tide}}\n", "");
     let hooked = TIDE.replace("{sleep: {seconds: 20}}", "{exec: {command: [sleep, $WAIT]}}");
+    let worded = guarded.replace("minAvailable: 1", "minAvailable: fewest");
     let (blocks, open) = ("pdb-blocks-eviction", guarded.replace("  replicas: 1\n", ""));
     for (rule, manifests, command, (word, other)) in [
         ("object-rejected", &nameless, "sed -i 's|appName|tide|g' k8s/tide.yaml", ("appName", "version")),
@@ -549,6 +550,8 @@ fn an_error_is_an_info_where_a_command_takes_it_away() {
         (blocks, &guarded, "sed -i 's/replicas: 1/replicas: 3/' k8s/*.yaml", ("k8s", "dev")),
         (blocks, &guarded, "cd k8s && sed -i 's/replicas: 1/replicas: 3/' tide.yaml", ("k8s", "dev")),
         (blocks, &guarded, "kubectl autoscale deploy/tide --min=3 --max=9", ("min=3", "min=1")),
+        ("pdb-rejected", &worded, "sed -i s/fewest/$PODS/ k8s/tide.yaml", ("fewest", "tide")),
+        (blocks, &guarded, "sed -i \"s/replicas: 1/replicas: $PODS/\" k8s/tide.yaml", ("$PODS", "1")),
         (blocks, &open, "kubectl scale deploy/tide --replicas=3", ("tide", "ebb")),
         (blocks, &guarded, "kustomize edit set replicas tide=3", ("tide", "ebb")),
         ("prestop-unexpanded-variable", &hooked, "envsubst < k8s/tide.yaml", ("tide", "ebb")),
@@ -561,6 +564,17 @@ fn an_error_is_an_info_where_a_command_takes_it_away() {
     let versioned = TIDE.replace("{app: tide", "{version: 1.4.0, app: tide").replace("tide:1.4", "tide:1.4.0");
     let files = [("k8s/tide.yaml", &*versioned), ("deploy.sh", "sed -i s/1.4.0/$TAG/ k8s/tide.yaml")];
     assert_eq!(first_finding("selector-volatile-label", &files)["severity"], "error");
+}
+
+#[test]
+fn a_warning_is_an_info_where_sed_replaces_the_whole_value() {
+    let scaler = "---\napiVersion: autoscaling/v2\nkind: HorizontalPodAutoscaler\nmetadata: {name: tide}\n\
+                  spec: {scaleTargetRef: {apiVersion: apps/v1, kind: Deployment, name: tide-app}, maxReplicas: 9}\n";
+    for (word, severity) in [("tide-app", "info"), ("app", "warning"), ("tide", "warning")] {
+        let script = format!("sed -i s/{word}/$NAME/g k8s/tide.yaml");
+        let files = [("k8s/tide.yaml", &*format!("{TIDE}{scaler}")), ("deploy.sh", &script)];
+        assert_eq!(first_finding("autoscaler-target-missing", &files)["severity"], severity, "{script}");
+    }
 }
 
 #[test]

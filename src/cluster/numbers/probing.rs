@@ -203,7 +203,12 @@ impl Probe {
 
     /// How long after its start a container that answers nothing has failed it; `None` when that is only known later.
     pub fn gives_up_after(&self) -> Option<i64> {
-        Some(self.starts_after()?.saturating_add(self.fails_after()?))
+        self.gives_up_behind(0)
+    }
+
+    /// The same where a `postStart` hook takes some seconds.
+    pub fn gives_up_behind(&self, hook: i64) -> Option<i64> {
+        Some(self.starts_after()?.max(hook).saturating_add(self.fails_after()?))
     }
 }
 

@@ -121,6 +121,7 @@ impl Cluster<'_> {
     /// Why a pod on another node may not wait for a claim after all, as the end of a sentence.
     /// Source: kubernetes `pkg/kubelet/volumemanager/populator`, `processPodVolumes`; <https://docs.k3s.io/storage>
     pub fn doubt_about(&self, workload: WorkloadRef<'_>, held: HeldClaim<'_>) -> Option<&'static str> {
+        const OF_A_NODE: &[&str] = &["hostpath", "local", "localpv", "lvm"];
         if held.by_pod {
             return None;
         }
@@ -128,9 +129,15 @@ impl Cluster<'_> {
             return Some("but only once a container mounts it");
         }
         let (claim, provided) = (held.claim, &self.owner.provided);
+        let is_called_local = |class: &String| {
+            self.provisioner_of(class).is_none() && class.split('-').any(|word| OF_A_NODE.contains(&word))
+        };
         match provided.supply_of(claim) {
             Some(supply) => (!supply.moves)
                 .then_some("unless it gets the storage that this project defines for it, which need not move"),
+            None if claim.storage_class.known().is_some_and(is_called_local) => {
+                Some("unless its class is a disk of one node, which keeps all pods there")
+            }
             None => (claim.storage_class.is_absent() && claim.volume.is_absent() && self.is_on_plain_k3s(workload))
                 .then_some("unless it gets `local-path`, the default of k3s, which keeps all pods on one node"),
         }

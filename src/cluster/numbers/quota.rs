@@ -6,6 +6,7 @@ use std::collections::BTreeMap;
 use foldhash::{HashMap, HashSet};
 
 use super::resources::{pod_limits, pod_requests};
+use crate::cluster::relations::tried::are_for_other_clusters;
 use crate::cluster::{Cluster, Distance, Of, WorkloadRef};
 use crate::model::{Body, LimitRange, Object, Quota, Spanned};
 use crate::source::Span;
@@ -146,6 +147,7 @@ impl Cluster<'_> {
                 let reach =
                     if quotas.iter().any(|it| is_rival(*it, *quota)) { Distance::File } else { Distance::Folder };
                 let near = takers.iter().filter(|it| self.distance(it.workload.object, quota.object) <= reach);
+                let near = near.filter(|it| !are_for_other_clusters(it.workload.object, quota.object));
                 // A Deployment and a Rollout of one name are variants.
                 let mut names = HashSet::default();
                 let counted = near.filter(|it| names.insert((it.workload.object.name(), it.workload.is_stateful())));

@@ -7,6 +7,9 @@ use crate::hook::File;
 use crate::model::{Body, ConfigMap, EnvSource, EnvVar, Object, Spanned, expand};
 use crate::source::Span;
 
+/// So many workloads of one name are asked whether a ConfigMap is theirs.
+const MOST_NAMESAKES: usize = 32;
+
 /// A file from a ConfigMap.
 pub(in crate::cluster) struct MountedFile<'c> {
     /// Where the container finds it.
@@ -146,14 +149,18 @@ impl Cluster<'_> {
     }
 
     /// The nearest ConfigMap of a name that a container's pod can mean. Of several, the one for its environment counts, and for
-    /// a pod of all environments that of production.
+    /// a pod of all environments that of production, unless another workload of its name is beside that.
     pub(in crate::cluster) fn config_map(&self, container: ContainerRef<'_>, name: &str) -> Option<&ConfigMap> {
         let own = container.workload.object;
         let named = self.lookup().config_maps(name).iter().filter_map(|&id| self.object(id));
         let maps = named.filter(|object| object.name() == name && self.share_namespace(object, own));
+        let has_own_user = |map: &Object| {
+            let is_beside = |it: &Object| self.distance(it, map) <= Distance::Folder;
+            !is_beside(own) && self.objects_called(&own.kind, own.name()).take(MOST_NAMESAKES).any(is_beside)
+        };
         let oddness = |map: &Object| {
             let is_for_other = self.purpose_of(map) != self.purpose_of(own);
-            (is_for_other, map.namespace() != own.namespace(), !self.is_of_production(map))
+            (has_own_user(map), is_for_other, map.namespace() != own.namespace(), !self.is_of_production(map))
         };
         let placed: Vec<(Distance, &Object)> = maps.map(|map| (self.distance(map, own), map)).collect();
         let least = placed.iter().map(|(distance, _)| *distance).min()?;

@@ -4,7 +4,7 @@ use super::alone::is_device;
 use crate::cluster::numbers::surge::HOSTNAME;
 use crate::cluster::numbers::twice::is_of_system;
 use crate::cluster::{Cluster, Reach, WorkloadRef};
-use crate::model::{Operator, Storage};
+use crate::model::{Operator, Storage, Term};
 use crate::source::Span;
 
 /// Where a template names the one node that its pods run on.
@@ -29,12 +29,18 @@ pub(in crate::cluster) enum Tie {
 
 impl Cluster<'_> {
     /// What ties the pods of a workload to where they run, although none of its manifests names a node.
-    pub(in crate::cluster) fn tie_of(&self, workload: WorkloadRef<'_>) -> Option<Tie> {
+    pub(in crate::cluster) fn tie_of<'c>(&'c self, workload: WorkloadRef<'c>) -> Option<Tie> {
         if self.own_volumes(workload).contains(&Reach::Node) {
             return Some(Tie::Volumes { apart: self.keeps_apart(workload).is_some() });
         }
         let spec = &self.template_of(workload)?.spec;
-        if spec.affinity.with_required.iter().any(|term| term.topology_key.known().is_some_and(|key| key == HOSTNAME)) {
+        // The pods of a DaemonSet are on the next node, too.
+        let is_everywhere = |selector| self.pods_like(workload, selector, &[]).iter().any(WorkloadRef::is_per_node);
+        let ties = |term: &'c Term| {
+            term.topology_key.known().is_some_and(|key| key == HOSTNAME)
+                && !term.selector.as_ref().is_some_and(is_everywhere)
+        };
+        if spec.affinity.with_required.iter().any(ties) {
             return Some(Tie::Company);
         }
         let selected = spec.node_selector.entries.iter().filter_map(|label| Some((&label.key, label.value.known()?)));

@@ -20,35 +20,6 @@ struct Row {
 static REACHED_UNREADY: LazyLock<Vec<Row>> =
     LazyLock::new(|| data::rows(include_str!("../../../data/reached-unready.yaml")));
 
-impl ContainerRef<'_> {
-    /// Whether its `postStart` hook waits in a loop, as for its server: no probe runs before that has ended.
-    /// Source: <https://kubernetes.io/docs/concepts/containers/container-lifecycle-hooks/>
-    pub fn waits_at_start(&self) -> bool {
-        let action = self.lifecycle.as_ref().and_then(|it| it.post_start.as_ref()?.action.as_ref());
-        let Some(Action::Exec { command }) = action.map(|it| &it.value) else { return false };
-        let words = || command.iter().filter_map(Field::known).flat_map(|it| it.split_whitespace());
-        words().any(|word| word == "until" || word == "while") && words().any(|word| word == "sleep")
-    }
-
-    /// Whether that hook sleeps, or waits for its server.
-    pub(in crate::cluster) fn is_held_by_hook(&self) -> bool {
-        let hook = self.lifecycle.as_ref().and_then(|lifecycle| lifecycle.post_start.as_ref()?.action.as_ref());
-        let waits = |script: &String| {
-            let has = |words: [&str; 2]| words.iter().any(|word| script.contains(word));
-            let has_word = |wanted: &str| script.split_whitespace().any(|word| word.rsplit('/').next() == Some(wanted));
-            has(["until ", "while ! "]) && has(["localhost", "127.0.0.1"]) || has_word("sleep") && !has_word("&")
-        };
-        hook.is_some_and(|hook| match &hook.value {
-            Action::Exec { command } => {
-                let words = || command.iter().filter_map(Field::known);
-                let says = |part: &str| words().any(|word| word.contains(part));
-                words().any(waits) || says("--retry-connrefused") && (says("localhost") || says("127.0.0.1"))
-            }
-            action => matches!(action, Action::Sleep { .. }),
-        })
-    }
-}
-
 impl Cluster<'_> {
     /// Whether a probe of a workload can never succeed, so that none of its pods gets Ready.
     pub(in crate::cluster) fn is_never_ready(&self, workload: WorkloadRef<'_>) -> bool {

@@ -26,12 +26,7 @@ impl Cluster<'_> {
         let ends = one.name().rsplit_once('-').zip(other.name().rsplit_once('-'));
         let are_called_so =
             ends.is_some_and(|(a, b)| a.0 == b.0 && a.1 != b.1 && is_environment(a.1) && is_environment(b.1));
-        let chosen = |key| one.metadata.annotations.value(key).zip(other.metadata.annotations.value(key));
-        let are_apart = |(a, b): (&str, &str)| a.split(',').all(|a| b.split(',').all(|b| a.trim() != b.trim()));
-        ["configsync.gke.io/cluster-name-selector", "configmanagement.gke.io/cluster-selector"]
-            .into_iter()
-            .filter_map(chosen)
-            .any(are_apart)
+        are_for_other_clusters(one, other)
             || are_other_places(self.purposes.folder(one.span), self.purposes.folder(other.span))
             || one.span.source != other.span.source
                 && (is_tried_beside(one, other) || is_tried_beside(other, one) || are_called_so)
@@ -196,4 +191,12 @@ fn is_demo(image: &Image<'_>) -> bool {
 fn is_welcome_page(container: &Container, image: &Image<'_>) -> bool {
     let is_server = ["nginx", "httpd"].iter().any(|server| image.is_official(server));
     is_server && container.mounts.is_empty() && container.words().next().is_none() && container.env.is_empty()
+}
+
+/// Whether the annotations of Config Sync send two objects to different clusters.
+pub(in crate::cluster) fn are_for_other_clusters(one: &Object, other: &Object) -> bool {
+    const KEYS: [&str; 2] = ["configsync.gke.io/cluster-name-selector", "configmanagement.gke.io/cluster-selector"];
+    let chosen = |key| one.metadata.annotations.value(key).zip(other.metadata.annotations.value(key));
+    let are_apart = |(a, b): (&str, &str)| a.split(',').all(|a| b.split(',').all(|b| a.trim() != b.trim()));
+    KEYS.into_iter().filter_map(chosen).any(are_apart)
 }

@@ -29,11 +29,16 @@ pub(super) fn code(document: &str) -> Option<usize> {
     [ytt_code, terraform_code, octopus_code, emrichen_code].iter().find_map(|find| find(document))
 }
 
-/// Where a condition or a loop of Octopus ends.
-/// Source: <https://octopus.com/docs/projects/variables/variable-substitutions>
+/// Where a condition or a loop of Octopus ends, or `#{NAME}#` of Azure's pipelines stands for a block. For YAML they are comments.
+/// Source: <https://octopus.com/docs/projects/variables/variable-substitutions>, <https://github.com/qetza/replacetokens>
 fn octopus_code(document: &str) -> Option<usize> {
-    static END: LazyLock<Finder<'_>> = LazyLock::new(|| Finder::new("#{/"));
-    END.find(document.as_bytes())
+    static BEGIN: LazyLock<Finder<'_>> = LazyLock::new(|| Finder::new("#{"));
+    BEGIN.find_iter(document.as_bytes()).find(|&at| {
+        let (before, rest) = (document.get(..at).unwrap_or(""), document.get(at + 2..).unwrap_or(""));
+        let name = || rest.lines().next()?.trim_end().strip_suffix("}#");
+        rest.starts_with('/')
+            || before.trim_end_matches(' ').ends_with('\n') && name().is_some_and(|it| !it.contains([' ', '{', '}']))
+    })
 }
 
 /// Where a tag stands for a value that Emrichen works out.
@@ -197,7 +202,7 @@ fn has_key(document: &str, key: &str) -> bool {
 
 /// `@NAME@`, `%NAME%`, `{NAME}`, `<WRITE A NAME>`, and `APP_IMAGE` or `$APP_LABELS` where a key would be, perhaps with a
 /// default behind it: `APP_IMAGE|-image: app:1-|`; and values that YAML refuses for their marks: `:env:`, `%s`, `%(env)s`,
-/// `@name@`, Bazel's `{@//app:push}`. A line that is all `${...}` or `__name__` stands for a block.
+/// `@name@`, Bazel's `{@//app:push}`. A line that is all `${...}`, `$(...)` or `__name__` stands for a block.
 fn has_placeholder(line: &str) -> bool {
     let upper = |text: &str| {
         text.len() > 2
@@ -216,6 +221,7 @@ fn has_placeholder(line: &str) -> bool {
     let is_alone = variable.is_some_and(upper)
         || name.contains('_') && upper(&name.replace('-', "_"))
         || is_in(item, "${", "}")
+        || is_in(item, "$(", ")")
         || is_in(item, "@", "@")
         || is_in(item, "__", "__");
     let value = item.split_once(": ").map_or("", |(_, value)| value.trim());
@@ -278,6 +284,7 @@ mod tests {
             "replicas: %d\n",
             "values: [${zones}]\n",
             "a: b\n__MORE__\n",
+            "env:\n$(variables)\n",
             "a: b\n${indent(6, more)}\n",
             "a: b\n  %{ if spot }\n",
             "a: b\n[[- if .More ]]\n",

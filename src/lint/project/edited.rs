@@ -1,4 +1,4 @@
-//! Errors that a command of a script or a pipeline takes away before a manifest counts: it replaces the word, adds pods, or
+//! Findings that a command of a script or a pipeline takes away before a manifest counts: it replaces the word, adds pods, or
 //! gives the file to `kubectl patch`.
 
 use super::commands::{edits, head_behind, may_mean, words};
@@ -9,14 +9,29 @@ use crate::model::Body;
 use crate::report::Diagnostic;
 use crate::source::{Source, Span};
 
+/// How long a word has to be, not to be there by chance.
+const SHORTEST: usize = 4;
+
 /// Makes infos of these, without a fix: the command would no longer find what it looks for.
 pub(super) fn settle(diagnostics: &mut [Diagnostic], repositories: &Repositories, files: &[Option<&File>]) {
     let file_at = |place: Span| files.get(place.source.0 as usize).copied().flatten();
-    for diagnostic in diagnostics.iter_mut().filter(|it| it.severity == Severity::Error && !it.is_live) {
-        let Finding { span, message, related, .. } = &diagnostic.finding;
-        let Some(File { source, .. }) = file_at(*span) else { continue };
+    for diagnostic in diagnostics.iter_mut().filter(|it| it.severity > Severity::Info && !it.is_live) {
+        let Finding { span, message, related, help, .. } = &diagnostic.finding;
+        let Some(file @ File { source, .. }) = file_at(*span) else { continue };
         let by_word = |fault: &str| replacer_of(fault, *span, source, repositories);
+        let by_value = |counts: &dyn Fn(&str) -> bool| {
+            let word = word_at(*span, source).filter(|word| counts(word))?;
+            replacer(source, repositories, |(old, _)| old == word)
+        };
         let reason = match diagnostic.rule.id {
+            "single-replica" => scaler_of(*span, file, repositories),
+            "missing-prestop-delay" if message.starts_with("`sleep` refuses") => by_word(message),
+            // What is replaced in the right name as well leaves the two apart.
+            "autoscaler-target-missing" | "service-selects-nothing" => {
+                by_value(&|word| !help.as_ref().is_some_and(|help| help.contains(word)))
+            }
+            _ if diagnostic.severity != Severity::Error => None,
+            "pdb-rejected" | "probe-port-name-unknown" | "update-strategy-rejected" => by_value(&|_| true),
             // A refusal may stand at the name of an object, whatever it is about.
             "object-rejected" => {
                 message.split_once(": ").and_then(|it| by_word(it.1)).or_else(|| patcher_of(source, repositories))
@@ -38,8 +53,6 @@ pub(super) fn settle(diagnostics: &mut [Diagnostic], repositories: &Repositories
 
 /// A `sed` that replaces a word which is at fault, in the value at a place.
 fn replacer_of(fault: &str, place: Span, source: &Source, repositories: &Repositories) -> Option<String> {
-    /// How long a word has to be, not to be there by chance.
-    const SHORTEST: usize = 4;
     let line = source.text.get(place.start as usize..)?.lines().next()?;
     let value = line.split_once(": ").map_or(line, |(_, value)| value);
     // `shop_NAME` stays a name that is refused.
@@ -49,7 +62,19 @@ fn replacer_of(fault: &str, place: Span, source: &Source, repositories: &Reposit
             && [value, fault].iter().all(|it| it.contains(old))
             && !value.replace(old, "").contains('_')
     };
-    let script = repositories.script_with(source.location(), |command| edits(command, source).any(is_it))?;
+    replacer(source, repositories, is_it)
+}
+
+/// The value at a place, or the `name` in the block there, if that is a word.
+fn word_at(place: Span, source: &Source) -> Option<&str> {
+    let written = source.text.get(place.start as usize..place.end as usize)?;
+    let rest = written.split_once(" name: ").or_else(|| written.split_once(": ")).map_or(written, |(_, rest)| rest);
+    let word = rest.split([',', '}', '\n']).next()?.trim().trim_matches(['"', '\'']);
+    Some(word).filter(|it| it.len() >= SHORTEST && it.starts_with(char::is_alphabetic))
+}
+
+fn replacer(source: &Source, repositories: &Repositories, is_it: impl Fn((&str, &str)) -> bool) -> Option<String> {
+    let script = repositories.script_with(source.location(), |command| edits(command, source).any(&is_it))?;
     Some(format!("; unless `sed` in `{script}` replaces it"))
 }
 
@@ -71,8 +96,9 @@ fn scaler_of(place: Span, file: &File, repositories: &Repositories) -> Option<St
     let object = locate::object_at(file, place)?;
     let (name, Body::Workload(workload)) = (object.name(), &object.body) else { return None };
     let is_several = |pods: &str| pods.parse::<u32>().is_ok_and(|pods| pods > 1);
-    let raises =
-        |(old, new): (&str, &str)| old == "replicas: 1" && new.strip_prefix("replicas: ").is_some_and(is_several);
+    let raises = |(old, new): (&str, &str)| {
+        old == "replicas: 1" && new.strip_prefix("replicas: ").is_some_and(|it| is_several(it) || it.starts_with('$'))
+    };
     let is_it = |command: &str| {
         let has_several = |key: &str| {
             command.split([' ', '=', '"', '\'']).skip_while(|word| *word != key).nth(1).is_some_and(is_several)

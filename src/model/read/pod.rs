@@ -224,7 +224,18 @@ fn mounts(fields: &Fields<'_, '_>) -> Vec<Mount> {
         };
         Some(Mount { path, volume, sub_path, read_only, by_pod, propagation })
     };
-    fields.each("volumeMounts", &VOLUME_MOUNT).into_iter().filter_map(mount).collect()
+    let written = fields.each("volumeMounts", &VOLUME_MOUNT);
+    // A placeholder for the list may mount any volume anywhere.
+    let is_open = fields.get("volumeMounts").is_some_and(|at| at.node.as_str().is_some());
+    let any = is_open.then(|| Mount {
+        path: String::new(),
+        volume: None,
+        sub_path: None,
+        read_only: false,
+        by_pod: false,
+        propagation: Propagation::None,
+    });
+    written.into_iter().filter_map(mount).chain(any).collect()
 }
 
 /// Where a container names what it takes variables from.

@@ -63,6 +63,8 @@ pub(super) struct System {
     #[serde(default)]
     peers: Vec<String>,
     #[serde(default)]
+    peer_flags: Vec<String>,
+    #[serde(default)]
     pub(super) even: Even,
     #[serde(default)]
     pub(super) leaves: bool,
@@ -186,9 +188,16 @@ impl Member<'_> {
             image.is_official(image.name) || image.repository.rsplit('/').nth(1).is_some_and(|it| MAKERS.contains(&it))
         };
         let is_for_peers = |name: &str| system.peers.iter().any(|part| name.contains(part));
+        let is_idle = |word: &str| {
+            let is_flag = word.starts_with("--") && !system.peer_flags.iter().any(|flag| says(word, flag));
+            is_flag || system.images.iter().any(|server| says(word, server))
+        };
+        let has_idle_flags = !system.peer_flags.is_empty()
+            && !container.workload.is_stateful()
+            && container.words().all(|word| word.is_some_and(is_idle));
         !system.peers.is_empty()
             && container.parsed_image().is_some_and(is_published)
-            && container.words().next().is_none()
+            && (container.words().next().is_none() || has_idle_flags)
             && !container.env_from
             && !container.env.iter().any(|entry| is_for_peers(&entry.name))
             && container.lifecycle.as_ref().is_none_or(|lifecycle| lifecycle.post_start.is_none())

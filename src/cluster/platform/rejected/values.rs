@@ -47,13 +47,7 @@ pub(super) fn invalid(workload: WorkloadRef<'_>, spec: &PodSpec) -> Vec<Invalid>
 fn of_selector(selector: &Selector) -> Option<Invalid> {
     selector.expressions.iter().find_map(|expression| {
         if let Some(word) = &expression.other_operator {
-            let meant = match word.to_ascii_lowercase().as_str() {
-                "in" | "equal" | "equals" | "=" | "==" => "In",
-                "notin" | "not in" | "notequal" | "notequals" | "!=" => "NotIn",
-                "exists" | "exist" => "Exists",
-                "doesnotexist" | "doesnotexists" | "notexists" => "DoesNotExist",
-                _ => return None,
-            };
+            let meant = expression.meant_operator()?;
             let why = format!("a selector has no `operator: {}`", word.value);
             return Some(Invalid { place: word.place(), why, help: format!("write `operator: {meant}`") });
         }

@@ -327,8 +327,8 @@ impl Mount {
 /// Whether a path is a server's folder, or lies in it and is not called after what servers keep beside their data.
 pub(super) fn may_hold_data(path: &str, folder: &str) -> bool {
     const BESIDE: &[&str] = &[
-        "archive", "backup", "cert", "dump", "import", "log", "plugin", "schema", "snapshot", "ssl", "tls", "user_",
-        "wal",
+        "/.cache", "/.gradle", "/.m2", "/.npm", "archive", "backup", "cert", "dump", "import", "log", "plugin",
+        "schema", "snapshot", "ssl", "tls", "user_", "wal",
     ];
     let below = path.strip_prefix(folder.trim_end_matches('/')).unwrap_or("");
     is_within(path, folder) && !BESIDE.iter().any(|word| below.contains(word))
