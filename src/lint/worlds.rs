@@ -78,6 +78,8 @@ pub struct Worlds {
     pub(super) appliers: Vec<Applier>,
     /// The folders that Flux applies.
     by_flux: BTreeSet<String>,
+    /// Whether it may apply any other one, too.
+    is_flux_open: bool,
     /// Patches in which a key is written twice: what kustomize makes of that is among the problems.
     pub(super) repeating: BTreeSet<SourceId>,
     pub(super) hasher: RandomState,
@@ -212,7 +214,7 @@ impl Worlds {
 
     /// The same for a folder that need not be built.
     pub(super) fn is_outside_of_flux(&self, folder: &str) -> bool {
-        !self.by_flux.is_empty() && !up_from(folder).any(|top| self.by_flux.contains(top))
+        !self.by_flux.is_empty() && !self.is_flux_open && !up_from(folder).any(|top| self.by_flux.contains(top))
     }
 
     /// Whether there are folders that nobody applies.

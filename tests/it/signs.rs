@@ -527,6 +527,26 @@ fn flux_leaves_replicas_that_it_is_told_to_ignore() {
 }
 
 #[test]
+fn flux_may_apply_any_folder_by_the_top_or_a_variable() {
+    let scaler = "apiVersion: autoscaling/v2\nkind: HorizontalPodAutoscaler\nmetadata: {name: tide}\n\
+                  spec: {scaleTargetRef: {apiVersion: apps/v1, kind: Deployment, name: tide}, maxReplicas: 9}\n";
+    let manifests = format!("{}---\n{scaler}", TIDE.replace("replicas: 1", "replicas: 3"));
+    for (path, is_by_flux) in [("./", true), ("'./apps/${ENV}'", true), ("./infra", false)] {
+        let orders = [path, "./infra"].map(|path| crate::applied::flux(path, "")).join("---\n");
+        for recipe in ["apps/prod/kustomization.yaml", "notes.txt"] {
+            let files = [
+                ("sync.yaml", &*orders),
+                ("infra/space.yaml", "apiVersion: v1\nkind: Namespace\nmetadata: {name: infra}\n"),
+                ("apps/prod/tide.yaml", &manifests),
+                (recipe, "resources: [tide.yaml]\n"),
+            ];
+            let finding = first_finding("replicas-fight-autoscaler", &files);
+            assert_eq!(finding["help"].as_str().unwrap().contains("else Flux leaves"), is_by_flux, "{path} {recipe}");
+        }
+    }
+}
+
+#[test]
 fn a_proxy_config_lets_the_proxies_wait() {
     let config = "apiVersion: networking.istio.io/v1beta1\nkind: ProxyConfig\nmetadata: {name: all}\n\
                   spec:\n  environmentVariables:\n    EXIT_ON_ZERO_ACTIVE_CONNECTIONS: 'true'\n";

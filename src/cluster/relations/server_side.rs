@@ -1,7 +1,7 @@
 //! Who applies manifests on the server, which leaves what nobody owns: defaults, above all.
 
 use crate::cluster::{Cluster, WorkloadRef};
-use crate::model::{ArgoSync, Body, Folder, Object};
+use crate::model::{ArgoSync, Body, Object};
 
 /// Who applies a workload on the server.
 #[derive(Copy, Clone, Debug, PartialEq, Eq)]
@@ -35,16 +35,8 @@ impl Cluster<'_> {
         self.own_syncs = all.filter(|(_, syncs)| !syncs.is_empty()).collect();
     }
 
-    /// Learns which workloads are outside of all folders that Flux is told to apply: none, where a path may lead anywhere.
+    /// Learns which workloads are outside of all folders that Flux is told to apply.
     pub(crate) fn leave_out_flux_for(&mut self, is_outside: impl Fn(&Object) -> bool) {
-        let is_open = |folder: &Folder| folder.path.known().is_none_or(|path| path.trim_matches(['.', '/']).is_empty());
-        let leads_anywhere = |object: &Object| {
-            object.kind.value == "Kustomization"
-                && matches!(&object.body, Body::Delivery(it) if it.folders.iter().any(is_open))
-        };
-        if self.objects().any(leads_anywhere) {
-            return;
-        }
         let all = self.all.workloads.iter().copied();
         self.beside_flux = all.filter(|&id| self.object(id).is_some_and(&is_outside)).collect();
     }

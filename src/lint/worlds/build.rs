@@ -73,6 +73,7 @@ impl Worlds {
             let orders = files.clone().filter(|file| self.orders.contains(&file.id));
             let sets = Sets::new(orders.clone(), &files, &self.recipes);
             self.appliers = Applier::all(orders.clone(), &self.recipes, &BTreeSet::new(), sets.appliers);
+            self.is_flux_open = orders::may_flux_apply_any(orders.clone(), &BTreeSet::new());
             self.by_flux = orders::by_flux(orders, &self.recipes, &BTreeSet::new());
         } else {
             let paths = Paths::new(files.clone());
@@ -178,9 +179,9 @@ impl Worlds {
             }
         }
         all.sort_by(|a, b| a.folder.cmp(&b.folder));
-        let Self { fates, far, recipes, roots, orders, meant, appliers, by_flux, is_part, .. } = self;
+        let Self { fates, far, recipes, roots, orders, meant, appliers, by_flux, is_flux_open, is_part, .. } = self;
         let known = Self { fates, far, recipes, roots, is_part, orders, meant, appliers, by_flux, ..Self::default() };
-        Self { all, charts, hasher, ..known }.sum_up(files, &kustomizations, calls, worked_on, join)
+        Self { all, charts, hasher, is_flux_open, ..known }.sum_up(files, &kustomizations, calls, worked_on, join)
     }
 
     /// Works out who applies what. Answers with the folders to build, and with what is changed in some of them on the way.
@@ -197,6 +198,7 @@ impl Worlds {
             let foreign = orders::foreign(told.clone(), recipes);
             let sets = Sets::new(told.clone(), &all.iter().copied(), recipes);
             self.appliers = Applier::all(told.clone(), recipes, &foreign, sets.appliers);
+            self.is_flux_open = orders::may_flux_apply_any(told.clone(), &foreign);
             self.by_flux = orders::by_flux(told.clone(), recipes, &foreign);
             self.meant = Pattern::all(told.clone()).into_iter().chain(sets.open).collect();
             let mut delivered = orders::delivered_by_all(told.clone(), recipes, &foreign);

@@ -203,10 +203,20 @@ pub(super) fn by_flux<'f>(
     files.flat_map(|file| flux_folders(file, recipes, foreign)).collect()
 }
 
-/// Those that the objects of one file have Flux apply.
-fn flux_folders(file: &File, recipes: &Recipes, foreign: &BTreeSet<Span>) -> impl Iterator<Item = String> {
+/// Whether Flux may apply any folder: it is told of the top, or of a path with a variable.
+pub(super) fn may_flux_apply_any<'f>(files: impl Iterator<Item = &'f File>, foreign: &BTreeSet<Span>) -> bool {
+    let is_open = |it: &Folder| it.path.set().is_none_or(|path| is_top(&path.value) && !foreign.contains(&path.span));
+    files.flat_map(told_to_flux).any(is_open)
+}
+
+fn told_to_flux(file: &File) -> impl Iterator<Item = &Folder> {
     let objects = file.objects.iter().filter(|object| object.group() == "kustomize.toolkit.fluxcd.io");
-    let paths = objects.filter_map(delivery).flat_map(|delivery| &delivery.folders).filter_map(|it| it.path.set());
+    objects.filter_map(delivery).flat_map(|delivery| &delivery.folders)
+}
+
+/// The folders that the objects of one file have Flux apply.
+fn flux_folders(file: &File, recipes: &Recipes, foreign: &BTreeSet<Span>) -> impl Iterator<Item = String> {
+    let paths = told_to_flux(file).filter_map(|it| it.path.set());
     let paths = paths.filter(|path| !is_top(&path.value) && !foreign.contains(&path.span));
     paths.filter_map(|path| applied_folder(file, recipes, &path.value))
 }
