@@ -1,5 +1,6 @@
 # Servers for which SIGTERM is the signal to stop at once.
 # name: the program, without its folder.
+- {name: apache2, source: "https://httpd.apache.org/docs/2.4/stopping.html"}
 - {name: apache2-foreground, source: "https://httpd.apache.org/docs/2.4/stopping.html"}
 - {name: daphne, source: "https://github.com/django/daphne/blob/main/daphne/server.py"}
 - {name: envoy, source: "https://www.envoyproxy.io/docs/envoy/latest/intro/arch_overview/operations/draining"}
@@ -10,4 +11,5 @@
 - {name: openresty, source: "https://nginx.org/en/docs/control.html"}
 - {name: php-fpm, source: "php-fpm(8), DESCRIPTION"}
 - {name: unicorn, source: "https://yhbt.net/unicorn/SIGNALS.html"}
+- {name: unicorn_rails, source: "https://yhbt.net/unicorn/SIGNALS.html"}
 - {name: uwsgi, source: "https://uwsgi-docs.readthedocs.io/en/latest/Management.html"}

@@ -5,3 +5,4 @@
 - {name: gitlab-ee, source: "https://docs.gitlab.com/update/docker/"}
 - {name: keycloak, source: "https://www.keycloak.org/docs/latest/upgrading/"}
 - {name: metabase, source: "https://www.metabase.com/docs/latest/installation-and-operation/upgrading-metabase"}
+- {name: nextcloud, source: "https://github.com/nextcloud/docker#update-to-a-newer-version"}

@@ -146,6 +146,8 @@ pub struct Cluster<'o> {
     dump: Dump,
     /// What the hooks of each object's containers do, by the number of the container; evaluated when first asked for.
     hooks: Vec<OnceLock<Vec<(u32, Hook)>>>,
+    /// What Dockerfiles and scripts say of each object's containers.
+    unwritten: Vec<OnceLock<Vec<platform::unwritten::Unwritten>>>,
     /// The programs of each object's containers that do not know SIGTERM, alike: to find one takes reading its source code.
     deaf: Vec<OnceLock<Vec<(u32, DeafProgram)>>>,
     /// The number of the Service through which clients reach each workload, likewise.
@@ -343,6 +345,7 @@ impl<'o> Cluster<'o> {
             spoken_of: all.clone(),
             all,
             hooks: objects.iter().map(|_| OnceLock::new()).collect(),
+            unwritten: objects.iter().map(|_| OnceLock::new()).collect(),
             deaf: objects.iter().map(|_| OnceLock::new()).collect(),
             exposures: objects.iter().map(|_| OnceLock::new()).collect(),
             reached: objects.iter().map(|_| OnceLock::new()).collect(),
@@ -450,6 +453,7 @@ impl<'o> Cluster<'o> {
     pub(crate) fn look_beside(&mut self, beside: Beside<'o>) {
         self.beside = Some(beside);
         self.entrypoints = OnceLock::new();
+        self.unwritten.iter_mut().for_each(|known| *known = OnceLock::new());
         self.deaf.iter_mut().for_each(|programs| *programs = OnceLock::new());
     }
 

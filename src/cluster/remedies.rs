@@ -78,9 +78,11 @@ impl Cluster<'_> {
         self.keeps_clients_waiting(workload) && self.containers(workload).any(|it| self.ignores_stop_signal(it))
     }
 
-    /// Whether that may be an outage: the gap of each update gets longer, or the new pod finds its files locked.
+    /// Whether that may be an outage: the gap of each update gets longer, or the new pod finds its files locked, or its work done twice.
     fn suffers_from_delay(&self, workload: WorkloadRef<'_>) -> bool {
-        self.strategy_of(workload) == StrategyKind::Recreate || self.overlaps_on_files(workload)
+        self.strategy_of(workload) == StrategyKind::Recreate
+            || self.overlaps_on_files(workload)
+            || self.hands_over_work(workload)
     }
 
     /// A first delay, at least as long as another delay.

@@ -15,6 +15,8 @@ pub struct Dockerfile {
     pub stop_signal: Option<String>,
     /// Whether any stage takes files of the project.
     pub takes_files: bool,
+    /// `ENV`, as far as the values have no blanks.
+    pub(crate) variables: Vec<(String, String)>,
     shell: Option<Vec<String>>,
     /// `WORKDIR`, without a slash at its end.
     folder: String,
@@ -45,6 +47,17 @@ impl Dockerfile {
         let start = if written.starts_with('/') { "" } else { &self.folder };
         let parts = written.split('/').filter(|part| !["", "."].contains(part));
         parts.fold(start.to_owned(), |path, part| format!("{path}/{part}"))
+    }
+
+    /// Notes the arguments of an `ENV`: pairs with `=`, or one name and its value.
+    fn set(&mut self, arguments: &str) {
+        self.installs |= arguments.split([' ', '\t', '=']).any(|word| word == "PATH");
+        let only = arguments.split_once(' ').filter(|(name, _)| !name.contains('='));
+        let pairs = arguments.split_whitespace().filter_map(|word| word.split_once('=')).filter(|_| only.is_none());
+        for (name, value) in only.into_iter().chain(pairs) {
+            self.variables.retain(|(earlier, _)| earlier != name);
+            self.variables.push((name.to_owned(), value.trim().trim_matches(['"', '\'']).to_owned()));
+        }
     }
 
     /// Notes the arguments of a `COPY`. Nothing tells a file from a folder there.
@@ -177,7 +190,7 @@ fn stages(text: &str, base_of: impl Fn(&str) -> String) -> Option<Vec<Stage>> {
             }
             "WORKDIR" => stage.image.folder = stage.image.path(rest.trim_matches('"')),
             "RUN" => stage.image.installs = true,
-            "ENV" => stage.image.installs |= rest.split([' ', '\t', '=']).any(|word| word == "PATH"),
+            "ENV" => stage.image.set(rest),
             _ => {}
         }
     }

@@ -49,9 +49,20 @@ const OTHERWISE: &[&str] = &["below|down|needed|required", "to 0|zero", "or grea
 /// For how many words `_` stands at most.
 const GAP: usize = 3;
 
-/// Whether a comment says that there may be one pod only: behind an offset of a text, or right above its line.
+/// Whether a comment says that there may be one pod only: behind an offset of a text, right above its line, or above
+/// the manifest that it is in.
 pub(crate) fn forbids_more(text: &str, at: u32) -> bool {
-    forbids(&comment_at(text, at))
+    forbids(&comment_at(text, at)) || start_of_manifest(text, at).is_some_and(|start| recreates_for_one(text, start))
+}
+
+fn start_of_manifest(text: &str, at: u32) -> Option<u32> {
+    /// How far the number of pods is from there at most, in bytes.
+    const REACH: usize = 2048;
+    let from = text.ceil_char_boundary((at as usize).saturating_sub(REACH));
+    let start = text.get(from..at as usize)?.rfind("\napiVersion:")?;
+    u32::try_from(from + start + 1)
+        .ok()
+        .filter(|start| text.get(*start as usize..at as usize).is_some_and(|it| !it.contains("\n---")))
 }
 
 /// The same of one that gives the reason for `Recreate`. Where old and new pods must not meet, there may still be several.
@@ -140,6 +151,8 @@ mod tests {
             ("replicas: 1 # do not scale down\n", false),
             ("replicas: 1 # must be 1 or more\n", false),
             ("replicas: 1 # must be 12 in December\n", false),
+            ("# Exactly one pod.\napiVersion: apps/v1\nspec:\n  replicas: 1\n", true),
+            ("# Exactly one pod.\napiVersion: v1\n---\nspec:\n  replicas: 1\n", false),
             ("# singleton\npaused: true\nreplicas: 1\n# singleton\n", false),
         ] {
             let at = u32::try_from(text.find("replicas").unwrap()).unwrap();

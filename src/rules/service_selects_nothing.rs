@@ -1,6 +1,6 @@
 use crate::cluster::{Cluster, MissedMember, NearMiss, Of};
 use crate::finding::{Finding, Severity};
-use crate::model::{Label, Service, ServicePort};
+use crate::model::{Label, Service, ServicePort, typing_mistakes};
 use crate::words::Stray;
 
 pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
@@ -48,6 +48,17 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
             let help = "select the labels of the pod template, once one of them tells its pods from those of others";
             finding = finding.help(help).repair(None);
         }
+        if let NearMiss::OneLabel { key, actual: Some(actual), .. } = &near
+            && is_for_insiders(actual)
+            && selector
+                .labels
+                .value(key)
+                .is_some_and(|wanted| typing_mistakes(wanted, actual) > 2 && !is_for_insiders(wanted))
+            && !cluster.is_inside(service)
+        {
+            finding.help = finding.help.map(|help| format!("{help}, if clients from outside are to reach those pods"));
+            finding.repair = None;
+        }
         if let NearMiss::OneLabel { key, actual: Some(_), .. } = &near
             && cluster.would_select_others(near.workload(), selector, key)
         {
@@ -61,6 +72,11 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         let is_called = service.ports.is_empty() || !service.ports.iter().all(ServicePort::is_dummy);
         out.push(if is_called { finding } else { finding.severity(Severity::Info) });
     }
+}
+
+/// Whether the value of a label says that pods are not for everybody.
+fn is_for_insiders(value: &str) -> bool {
+    value.split('-').any(|part| ["admin", "backoffice", "internal", "private"].contains(&part))
 }
 
 /// A Service for one pod of a StatefulSet that does not exist.

@@ -171,13 +171,17 @@ fn advice(process: &Process<'_>, blocked: Blocked) -> String {
         _ if process.has_job_before_loop() => {
             format!("start the loop with `&`, and then the program that is in the background now by `exec`; if there are several, let a `trap` pass SIG{signal} on to them, and `wait` for their end")
         }
-        _ if blocked == Blocked::BetweenChores => format!("{between}, or make it a CronJob"),
+        _ if blocked == Blocked::BetweenChores && may_be_job(process) => format!("{between}, or make it a CronJob"),
+        _ if blocked == Blocked::BetweenChores => between,
         // `$!` is the last program of a pipeline.
         _ if process.only_feeds() => {
             format!("begin the script with `trap '{kill} $!; wait; exit' {signal}`, and write `& wait $!` behind the whole pipeline")
         }
         _ if process.is_one_of_several_jobs() => to_all,
         Frame::Script if process.is_beside_worker() => format!("start `{command}` with `&`, too; then {to_all}"),
+        Frame::Script if process.is_beside_daemon() => {
+            format!("start each program with `&`, in place of an option such as `--detach`; then {to_all}")
+        }
         _ if process.does_chores() && process.is_piped() => {
             format!("if `{command}` soon ends by itself, {between}; if it does not, {}", pass_on())
         }
@@ -214,4 +218,11 @@ fn advice(process: &Process<'_>, blocked: Blocked) -> String {
         Frame::Script if process.has_work_behind() => pass_on(),
         Frame::Script => format!("end the script with `exec {command}`, behind any variables that it is given"),
     }
+}
+
+/// A CronJob runs on one node, by itself, and once a minute at most.
+fn may_be_job(process: &Process<'_>) -> bool {
+    let workload = process.container.workload;
+    let is_alone = workload.template.as_ref().is_some_and(|template| template.spec.containers.len() == 1);
+    is_alone && !workload.is_per_node() && process.pauses_for_minutes()
 }

@@ -49,6 +49,7 @@ mod side_by_side;
 mod signs;
 mod simulate;
 mod spellings;
+mod starts;
 mod styles;
 mod support;
 mod suppress;

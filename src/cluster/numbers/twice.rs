@@ -172,6 +172,11 @@ impl Cluster<'_> {
             && self.rollouts_of(workload).any(|it| it.surge > 0)
     }
 
+    /// Whether such a pod is told to stop as the next one is made, so that a delay would let the two work at once.
+    pub(in crate::cluster) fn hands_over_work(&self, workload: WorkloadRef<'_>) -> bool {
+        self.is_away_at_updates(workload) && self.overlaps_at_work(workload)
+    }
+
     /// Whether the only pod of a workload writes to a volume, which the next one opens while it stops.
     pub(in crate::cluster) fn overlaps_on_files(&self, workload: WorkloadRef<'_>) -> bool {
         let is_of_files = |it: &Obstacle<'_>| matches!(it.need, Need::Claim(_) | Need::Mode | Need::Volume);

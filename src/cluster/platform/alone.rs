@@ -10,7 +10,7 @@ use super::image::{Image, name_and_words};
 use super::mounted::value_of;
 use super::state::is_in_front;
 use crate::cluster::{Cluster, ContainerRef, WorkloadRef};
-use crate::model::{Container, EnvVar, PodTemplate, Spanned, Storage, Volume};
+use crate::model::{Container, EnvVar, Spanned, Storage, Volume};
 use crate::source::Span;
 
 /// Why a workload gets no second pod.
@@ -20,13 +20,16 @@ pub(crate) const BY_CHART: &str = "the chart refuses more than one pod";
 /// And another.
 const BY_OPEN_SWITCH: &str = "a value that is not in sight decides whether it has to be alone";
 
+/// What a variable may say.
+const TOLD: &str = "it is told that it is the only one";
+
 /// Flags and variables by which controllers elect a leader, as letters alone.
 const ELECTION: &[&str] = &["leaderelect", "enableleaderelection", "leaderelection", "leaderelectionenabled"];
 /// The same for not doing so.
 const NO_ELECTION: &str = "disableleaderelection";
 
 /// What programs are called that start work when it is due.
-const CLOCKS: &[&str] = &["scheduler", "cron", "crond", "singleton"];
+const CLOCKS: &[&str] = &["apscheduler", "scheduler", "cron", "crond", "singleton"];
 
 /// How the names of workloads end that lead others.
 const HEADS: &[&str] = &["coordinator", "head", "jobmanager", "leader", "master", "namenode", "primary"];
@@ -45,11 +48,8 @@ struct Sole {
 
 static SOLE: LazyLock<Vec<Sole>> = LazyLock::new(|| rows(include_str!("../../../data/sole.yaml")));
 
-/// Words in commands and in the names of containers that change the schema of a database.
-const MIGRATIONS: &[&str] = &["alembic", "flyway", "liquibase", "migrate", "migration", "migrations"];
-
 /// What turns the name of a flag or a variable into its opposite.
-const WITHOUT: &[&str] = &["disable", "disabled", "no", "skip", "wait"];
+pub(super) const WITHOUT: &[&str] = &["disable", "disabled", "no", "skip", "wait"];
 
 /// Devices that any number of programs may open, and what is no device.
 const OPEN_TO_ALL: &[&str] = &["dri", "fuse", "kmsg", "kvm", "log", "net", "null", "random", "shm", "snd", "urandom"];
@@ -141,7 +141,8 @@ impl Cluster<'_> {
             let name = workload.object.name().trim_end_matches("-deployment");
             let mut names =
                 name.split('-').skip(1).chain([name]).chain(template.spec.containers.iter().map(Container::name));
-            let is_bot = names.any(|it| it == "bot");
+            let mut words = self.containers(workload).flat_map(|it| it.container.words().flatten());
+            let is_bot = names.any(|it| it == "bot") || words.any(|it| ["bot.js", "bot.py"].contains(&it));
             let is_bridge =
                 self.containers(workload).any(|it| it.named_image().is_some_and(|it| it.contains("/mautrix/")));
             (is_bot || is_bridge).then(|| (workload.object.title(), "each of its pods may answer every message"))
@@ -154,6 +155,14 @@ impl Cluster<'_> {
         let mapped = || {
             let mut variables = self.containers(workload).flat_map(|container| self.mapped_variables(container));
             variables.find_map(|(place, name, value)| Some((place, sign_in_variable(name, value)?)))
+        };
+        let unwritten = || {
+            self.unwritten(workload).iter().filter(|it| !it.is_init).find_map(|it| {
+                let mut commands = it.certain_commands().map(|line| line.split_whitespace().collect::<Vec<_>>());
+                let why = commands.find_map(|words| Some(sole_program(&words, None)?.why.as_str()));
+                let set = || it.variables.iter().find_map(|(name, value)| sign_in_variable(name, value));
+                Some((it.place, why.or_else(set)?))
+            })
         };
         let open = || Some((self.containers(workload).find_map(|it| self.open_switch(it))?, BY_OPEN_SWITCH));
         self.containers(workload)
@@ -168,6 +177,7 @@ impl Cluster<'_> {
             .or_else(clock)
             .or_else(head)
             .or_else(bot)
+            .or_else(unwritten)
             .or_else(open)
     }
 
@@ -184,20 +194,6 @@ impl Cluster<'_> {
             .iter()
             .find(|it| it.text.is_none() && decides(it.name) && value_of(&variables, it.name).is_none());
         variable.map(|it| it.place).or_else(|| container.words().flatten().any(is_open).then(|| container.title()))
-    }
-
-    /// Whether a new pod changes the schema of its database when it starts, with which an old one may not work.
-    pub(in crate::cluster) fn migrates(&self, workload: WorkloadRef<'_>) -> bool {
-        let Some(PodTemplate { spec, .. }) = self.template_of(workload) else { return false };
-        let mut variables = self.containers(workload).flat_map(|container| self.written_variables(container));
-        spec.containers.iter().chain(&spec.init_containers).any(|container| {
-            let words = || container.words().flatten().flat_map(str::split_whitespace);
-            words().chain([container.name()]).any(names_migration)
-                || words()
-                    .zip(words().skip(1))
-                    .any(|pair| matches!(pair, ("db", "upgrade" | "push") | (_, "db:prepare")))
-                || container.env.iter().any(|it| it.source.is_none() && asks_to_migrate(&it.name, it.value.as_deref()))
-        }) || variables.any(|it| asks_to_migrate(it.name, it.text))
     }
 
     /// Whether the pods of a workload form a group that may refuse a member of another version.
@@ -217,18 +213,8 @@ impl Cluster<'_> {
 }
 
 /// Whether a value switches on what its variable is called after.
-fn is_on(value: &str) -> bool {
-    ["1", "true", "yes"].iter().any(|on| value.eq_ignore_ascii_case(on))
-}
-
-fn names_migration(word: &str) -> bool {
-    has_part(word, MIGRATIONS) && (has_part(word, &["and", "then"]) || !has_part(word, WITHOUT))
-}
-
-/// Whether a variable lets a program, or Hibernate in it, change the schema. One whose value is not known may do so.
-fn asks_to_migrate(name: &str, value: Option<&str>) -> bool {
-    value.is_none_or(is_on) && names_migration(name)
-        || name.ends_with("DDL_AUTO") && matches!(value, None | Some("update" | "create" | "create-drop"))
+pub(super) fn is_on(value: &str) -> bool {
+    ["1", "on", "true", "yes"].iter().any(|on| value.eq_ignore_ascii_case(on))
 }
 
 /// Whether a name has one of some words, in whatever capitals.
@@ -239,15 +225,19 @@ pub(super) fn has_part(name: &str, words: &[&str]) -> bool {
 /// Why a variable is for one pod.
 fn sign_in_variable(name: &str, value: &str) -> Option<&'static str> {
     match (name, value) {
-        ("SESSION_DRIVER" | "SESSION_STORE" | "SESSION_TYPE", "file" | "filesystem" | "memory") => {
+        ("SESSION_BACKEND" | "SESSION_DRIVER" | "SESSION_STORE" | "SESSION_TYPE", "file" | "filesystem" | "memory") => {
             Some("each of its pods has sessions of its own")
         }
-        ("FILESYSTEM_DISK" | "FILESYSTEM_DRIVER", "local" | "public") => {
+        ("FILESYSTEM_DISK" | "FILESYSTEM_DRIVER", "local" | "public")
+        | ("STORAGE_BACKEND" | "STORAGE_DRIVER" | "STORAGE_TYPE", "local") => {
             Some("each of its pods may have uploads of its own")
         }
         (name, id) if name.ends_with("GROUP_INSTANCE_ID") && !id.is_empty() && !id.contains('$') => {
             Some("Kafka keeps one consumer for each instance's id")
         }
+        ("SINGLE_INSTANCE", on) if is_on(on) => Some(TOLD),
+        ("REPLICATION_SLOT", slot) if !slot.contains('$') => Some("a slot of PostgreSQL has one reader"),
+        (name, "polling") if name.starts_with("TELEGRAM_") => Some("Telegram lets one pod ask for updates"),
         ("SPARK_MODE", "master") => Some("without ZooKeeper each Spark master leads a cluster"),
         ("MQTT_CLIENT_ID", id) if !id.contains('$') => Some("a broker keeps one connection for each client's id"),
         _ if is_on(value) && has_part(name, CLOCKS) && !has_part(name, WITHOUT) => {
@@ -310,21 +300,26 @@ fn sign_in(container: ContainerRef<'_>) -> Option<(Span, &'static str)> {
     let own = container.container;
     let words: Vec<&str> = name_and_words(own).collect();
     let maker_and_name = own.named_image().map(|it| Image::parse(it).last(2));
-    let sole = SOLE.iter().find(|row| {
-        if row.name.contains('/') {
-            return maker_and_name == Some(&row.name);
-        }
-        let mut behind = words.iter().copied().skip_while(|word| !word.ends_with(&row.name));
-        behind.any(|word| row.words.is_empty() || row.words.iter().any(|own| own == word))
-    });
+    let sole = sole_program(&words, maker_and_name);
     let counts_one = |variable: &&EnvVar| {
         let name = variable.name.to_ascii_lowercase();
         let of = name.strip_suffix("_replicas").filter(|_| variable.value.as_deref() == Some("1"));
         of.is_some_and(|of| format!("_{}_", own.name().replace('-', "_")).contains(&format!("_{of}_")))
     };
-    let told = || Some((own.env.iter().find(counts_one)?.place, "it is told that it is the only one"));
+    let told = || Some((own.env.iter().find(counts_one)?.place, TOLD));
     let set = || own.env.iter().find_map(|it| Some((it.place, sign_in_variable(&it.name, it.value.as_ref()?)?)));
     sole.map(|row| (container.title(), row.why.as_str())).or_else(told).or_else(set)
+}
+
+/// The program of which only one may run, by the words of a command or the last two parts of an image's repository.
+fn sole_program(words: &[&str], image: Option<&str>) -> Option<&'static Sole> {
+    SOLE.iter().find(|row| {
+        if row.name.contains('/') {
+            return image == Some(&row.name);
+        }
+        let mut behind = words.iter().copied().skip_while(|word| !word.ends_with(&row.name));
+        behind.any(|word| row.words.is_empty() || row.words.iter().any(|own| own == word))
+    })
 }
 
 /// Whether an annotation gives a pod its address, by Calico, Kube-OVN or Multus.

@@ -124,6 +124,18 @@ impl Process<'_> {
         !self.is_in_background() && self.scripts().any(leaves_one)
     }
 
+    /// Whether an earlier command of its script goes there by itself, to be killed when the container ends.
+    pub fn is_beside_daemon(&self) -> bool {
+        let detaches = |word: &str| ["--daemon", "--daemonize", "--detach"].contains(&word);
+        self.script_words().any(detaches) && !self.entry.command.iter().any(|word| detaches(word))
+    }
+
+    /// Whether its script sleeps for a minute or more at a time, or for a time that is not written out.
+    pub fn pauses_for_minutes(&self) -> bool {
+        let mut times = self.script_words().zip(self.script_words().skip(1)).filter(|(word, _)| is_sleep(word));
+        times.all(|(_, time)| time.trim_end_matches('s').parse::<u32>().ok().is_none_or(|seconds| seconds >= 60))
+    }
+
     /// Whether its script leaves any other program in the background.
     pub fn is_beside_job(&self) -> bool {
         !self.is_in_background() && self.scripts().any(|script| with_jobs_marked(script).contains('&'))

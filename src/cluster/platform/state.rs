@@ -66,7 +66,12 @@ impl Cluster<'_> {
                 .then(|| (file.text.place(), OWN_DATABASE))
         };
         let called = || Some((self.undeclared_port_of_store(workload)?, LISTENS_AS_STORE));
-        self.containers(workload).find_map(state_in).or_else(mapped).or_else(in_file).or_else(called)
+        let by_image = || {
+            let told = self.unwritten(workload).iter().find(|it| it.variables.iter().any(|(_, it)| is_embedded(it)))?;
+            (!told.is_init && !self.containers(workload).any(|it| self.has_database_server(it)))
+                .then_some((told.place, OWN_DATABASE))
+        };
+        self.containers(workload).find_map(state_in).or_else(mapped).or_else(in_file).or_else(called).or_else(by_image)
     }
 
     /// Where a workload is called a server of MCP, whose clients have to come back to one pod unless it is stateless.

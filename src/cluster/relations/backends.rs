@@ -108,14 +108,7 @@ impl Cluster<'_> {
 
     fn lost_port<'c>(&'c self, route: Of<'c, Route>, backend: &'c Backend) -> Option<LostPort<'c>> {
         let port = backend.port.set()?;
-        let name = backend.service.value.as_str();
-        let targets = self.linked(self.relations.routes.targets_of(route.id), a_service);
-        let is_there = |service: &Object| match backend.namespace.as_deref() {
-            Some(namespace) => service.namespace() == Some(namespace),
-            None => self.share_namespace(service, route.object),
-        };
-        let mut targets = targets.filter(|service| service.object.name() == name && is_there(service.object));
-        let service = targets.next()?;
+        let service = self.service_behind(route, backend)?;
         let ports = &service.body.ports;
         let protocol = protocol_of(route.object);
         let is_usable = |own: &&ServicePort| protocol.is_none_or(|protocol| speaks(&own.protocol, protocol));
@@ -130,13 +123,9 @@ impl Cluster<'_> {
             || answers_itself(route.object)
             || ports.iter().any(|own| may_be(own, &port.value))
             || may_lead && may_take_target(route);
-        let is_certain = !may_answer
-            && targets.next().is_none()
-            && self.is_only_service(route.object, service, &port.value)
-            && !self.has_canary(service.object, name);
         let only = || usable().next().filter(|only| usable().count() == 1 && speaks_with(route.object, only));
         let lacks = protocol.filter(|_| usable().next().is_none());
-        is_certain.then(|| {
+        (!may_answer && self.is_only_service(route.object, service, &port.value)).then(|| {
             let is_heard = self.listen_beside(service, &port.value);
             LostPort { route, service, port, meant: meant.or_else(only), lacks, is_heard }
         })
@@ -147,9 +136,7 @@ impl Cluster<'_> {
     pub fn lost_pod_ports(&self) -> impl Iterator<Item = LostPort<'_>> {
         self.linked(&self.spoken_of.others, a_route).filter_map(|route| {
             let (port, [backend]) = (route.body.pod_port.set()?, route.body.backends.as_slice()) else { return None };
-            let targets = self.linked(self.relations.routes.targets_of(route.id), a_service);
-            let mut targets = targets.filter(|service| self.share_namespace(service.object, route.object));
-            let service = targets.next().filter(|it| it.selector.is_some() && targets.next().is_none())?;
+            let service = self.service_behind(route, backend).filter(|it| it.selector.is_some())?;
             let ports = &service.body.ports;
             // The router compares texts.
             let number = match &port.value {
@@ -165,11 +152,22 @@ impl Cluster<'_> {
             };
             let is_certain = !ports.is_empty()
                 && !ports.iter().any(may_lead)
-                && self.is_only_service(route.object, service, &port.value)
-                && !self.has_canary(service.object, &backend.service);
+                && self.is_only_service(route.object, service, &port.value);
             let meant = ports.iter().find(|own| number.is_some() && own.port.known() == number.as_ref());
             is_certain.then_some(LostPort { route, service, port, meant, lacks: None, is_heard: false })
         })
+    }
+
+    /// The Service of a backend, if there is just one.
+    fn service_behind<'c>(&'c self, route: Of<'c, Route>, backend: &Backend) -> Option<Of<'c, Service>> {
+        let name = backend.service.value.as_str();
+        let is_there = |service: &Object| match backend.namespace.as_deref() {
+            Some(namespace) => service.namespace() == Some(namespace),
+            None => self.share_namespace(service, route.object),
+        };
+        let targets = self.linked(self.relations.routes.targets_of(route.id), a_service);
+        let mut targets = targets.filter(|service| service.object.name() == name && is_there(service.object));
+        targets.next().filter(|_| targets.next().is_none())
     }
 
     /// Whether the pods of a Service declare a number, and none of the ports that it leads to.
@@ -244,6 +242,7 @@ impl Cluster<'_> {
             && self.distance(route, service.object) <= Distance::Near
             && !self.may_come_later(route, "Service", name)
             && !self.linked(&self.all.services, a_service).any(is_rival)
+            && !self.has_canary(service.object, name)
     }
 }
 

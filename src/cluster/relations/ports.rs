@@ -333,6 +333,7 @@ impl Cluster<'_> {
             other.ports.iter().any(asks) && other.ports.iter().any(leads_there)
         };
         are_at_odds(name, own)
+            || purpose(name) == purpose("http") && !may_stand_for(name, own)
             || are_siblings(name, own)
             || self.workloads_of_service(service).take(1).flat_map(|it| self.services_of(it)).take(FEW).any(has_both)
             || name.contains("metrics") && is_of_store()
@@ -345,9 +346,10 @@ impl Cluster<'_> {
                 && is_kept_inside()
     }
 
-    /// Whether a Service would lead clients from outside to a console, if it took the port `own` for the one that it `wants`.
+    /// Whether a Service would lead clients from outside to a console or the like, if it took the port `own` for the one that it `wants`.
     pub fn would_open_console(&self, service: Of<'_, Service>, wants: &str, own: &str) -> bool {
-        let is_console = |name: &str| name.split('-').any(|part| ["console", "dashboard", "ui"].contains(&part));
+        const CLOSED: &[&str] = &["console", "dashboard", "internal", "private", "ui"];
+        let is_console = |name: &str| name.split('-').any(|part| CLOSED.contains(&part));
         is_console(own) && !is_console(wants) && !is_console(service.object.name()) && !self.is_inside(service)
     }
 

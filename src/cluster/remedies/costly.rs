@@ -25,9 +25,6 @@ const SHIPPERS: &[&str] = &["fluent", "fluentd", "logstash", "vector", "vmagent"
 /// Source: the `README.md` of each in docker-library/docs.
 const WITH_UPLOADS: &[&str] = &["drupal", "joomla", "matomo", "mediawiki", "nextcloud", "odoo", "redmine", "wordpress"];
 
-/// Commands of Laravel, Prisma and Rails that empty a database.
-const WIPES: &[&str] = &["db:drop", "db:reset", "db:wipe", "migrate reset", "migrate:fresh", "migrate:refresh"];
-
 /// How the paths of volumes end that hold what a program has done, and that it does not start from.
 const OF_RECORDS: &[&str] = &["/backup", "/backups", "/dumps"];
 
@@ -111,17 +108,6 @@ impl Cluster<'_> {
         self.may_lose_data(workload)
             || self.store_of(workload).is_some_and(|store| self.suffers_from_update(store))
             || workload.is_long_running() && self.wipes_at_start(workload)
-    }
-
-    /// Whether a new pod of a workload empties its database, by a command or by Hibernate.
-    fn wipes_at_start(&self, workload: WorkloadRef<'_>) -> bool {
-        let all = self
-            .template_of(workload)
-            .into_iter()
-            .flat_map(|it| it.spec.containers.iter().chain(&it.spec.init_containers));
-        let mut variables = self.containers(workload).flat_map(|it| self.written_variables(it));
-        all.flat_map(|it| it.words().flatten()).any(|word| WIPES.iter().any(|wipe| word.contains(wipe)))
-            || variables.any(|it| it.name.ends_with("DDL_AUTO") && matches!(it.text, Some("create" | "create-drop")))
     }
 
     /// Whether data may end with a pod of a workload.

@@ -1,11 +1,12 @@
 //! How a container comes to wait before it stops, in words.
 
+use std::cell::LazyCell;
 use std::time::Duration;
 
 use crate::cluster::numbers::shutdown::DEFAULT_GRACE_PERIOD;
 use crate::cluster::platform::shellless::runs_on_windows;
 use crate::cluster::{Cluster, ContainerRef, Feature, TooOld, whole_seconds};
-use crate::hook::{self, Ineffective};
+use crate::hook::{self, AfterStop, Ineffective};
 use crate::model::Action;
 
 /// What help says that puts the kubelet's own sleep in the place of a command.
@@ -57,11 +58,18 @@ impl Cluster<'_> {
                 format!("let a command take the place of the hook's request, which waits {delay} s and then sends it")
             }
         };
-        let advice = match self.short_grace(container, delay) {
+        let advice = match self.short_grace(container, delay).max(self.grace_for_wait_behind(container, delay)) {
             Some(enough) => format!("{hook}, and set `terminationGracePeriodSeconds: {enough}`"),
             None => hook,
         };
         self.with_siblings(advice, container, delay)
+    }
+
+    /// The grace period that leaves a hook the time for which it waits behind its stop, if that does not fit behind a delay.
+    fn grace_for_wait_behind(&self, container: ContainerRef<'_>, delay: i64) -> Option<i64> {
+        let AfterStop::Delays(wait) = self.hook_of(container)?.stops.as_ref()?.then else { return None };
+        let grace = self.grace_of(container.workload).filter(|_| self.spot_of(container.workload).is_none())?.seconds;
+        (delay.saturating_add(whole_seconds(wait)) >= grace).then(|| grace.saturating_add(delay))
     }
 
     /// The same for a delay that must not be shorter than another one.
@@ -161,16 +169,15 @@ impl Cluster<'_> {
             grace.written.is_some_and(|written| written > DEFAULT_GRACE_PERIOD || !self.is_live(container.workload.id));
         // A default that is too short anyway has been all that the program could count on.
         let is_outgrown = !self.has_hook(container) && self.grace_after(container, delay) > grace.seconds;
-        let is_chosen =
-            (is_written || is_outgrown || self.names_stop_time(container) || self.keeps_data(container.workload))
-                && (1..GENEROUS).contains(&grace.seconds)
-                && self.stop_time(container).is_none();
+        let is_told = LazyCell::new(|| self.names_stop_time(container));
+        let is_chosen = (is_written || is_outgrown || *is_told || self.keeps_data(container.workload))
+            && (1..GENEROUS).contains(&grace.seconds)
+            && self.stop_time(container).is_none();
         let is_first =
             !self.containers(container.workload).any(|it| self.has_hook(it) || self.serves_for(it).is_some());
         // It also keeps it behind a longer delay, if it is told a time or would have less than most programs.
         let is_tight = self.has_hook(container) && grace.seconds.saturating_sub(delay) < DEFAULT_GRACE_PERIOD;
-        let is_kept =
-            is_first || (is_tight || self.names_stop_time(container)) && self.ineffective(container).is_none();
+        let is_kept = is_first || (is_tight || *is_told) && self.ineffective(container).is_none();
         let added = delay.saturating_sub(self.serves_for(container).map_or(0, whole_seconds));
         let least = if is_chosen && is_kept { grace.seconds.saturating_add(added).max(least) } else { least };
         let waiting = self.waiting_with(container, delay).chain([(container, delay)]);
@@ -270,6 +277,8 @@ impl Cluster<'_> {
         }
         if self.overlaps_on_files(container.workload) && !self.is_never_two(container.workload) {
             advice.push_str(", if the next pod can use its volume meanwhile");
+        } else if self.hands_over_work(container.workload) {
+            advice.push_str(", if two pods may run at once");
         }
         for other in hooked {
             advice.push_str(&format!("; let the hook of `{}` begin with the same delay", other.name()));

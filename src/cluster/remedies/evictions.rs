@@ -15,11 +15,23 @@ pub(crate) const FOR_MINIMUM: &str = " in place of `minAvailable`";
 /// How values take back the `minAvailable` of a chart, behind what they write in its place.
 pub(crate) const NO_MINIMUM: &str = " and `minAvailable: null`";
 
-/// Whether the pods of a workload hold jobs, queries or calls, by a part of its name. `runner-api` hands them out.
+/// Whether the pods of a workload hold jobs, queries, calls or games, by a part of its name. `runner-api` hands them out.
 fn is_busy(workload: WorkloadRef<'_>) -> bool {
-    const BUSY: &[&str] = &["coturn", "executor", "jvb", "runner", "runners", "taskmanager", "trino"];
+    const BUSY: &[&str] = &[
+        "asterisk",
+        "coturn",
+        "executor",
+        "freeswitch",
+        "gameserver",
+        "jvb",
+        "livekit",
+        "runner",
+        "runners",
+        "taskmanager",
+        "trino",
+    ];
     let name = workload.object.name();
-    name.split('-').any(|part| BUSY.contains(&part)) && !name.ends_with("-api")
+    (name.split('-').any(|part| BUSY.contains(&part)) || name.contains("game-server")) && !name.ends_with("-api")
 }
 
 impl Cluster<'_> {

@@ -2,6 +2,7 @@
 
 use crate::cluster::platform::data::{ABRUPT, holds};
 use crate::cluster::{Cluster, ContainerRef, Process, whole_seconds};
+use crate::hook::without_version;
 use crate::model::{Action, Field, Probe};
 use crate::repair::Repair;
 
@@ -85,7 +86,8 @@ impl Process<'_> {
     pub fn is_abrupt(&self) -> bool {
         let words = self.entry.command.iter().filter(|word| !word.starts_with('-'));
         let most = if self.entry.command.get(1).is_some_and(|it| it == "run") { 6 } else { 3 };
-        words.take(most).filter_map(|word| word.rsplit('/').next()).any(|program| holds(&ABRUPT, program))
+        let mut programs = words.take(most).filter_map(|word| word.rsplit('/').next());
+        programs.any(|program| holds(&ABRUPT, program) || holds(&ABRUPT, without_version(program)))
     }
 
     /// Whether Node runs a script of `package.json`, to which it passes no signal on. Source: tried with Node 26.15.
@@ -104,6 +106,9 @@ impl Process<'_> {
             || self.may_be_function()
             || self.cuts_requests()
             || self.runs_package_script()
+            || self.is_beside_daemon()
+            // SIGTERM makes Resque kill its job. Source: its `README.md`, "Signals".
+            || self.entry.command.iter().any(|word| word == "resque:work")
             // As process 1 it starts itself again by the word that it was called with, and looks for that in no `PATH`.
             || program == "supercronic"
             || BUILTINS.contains(&program.as_str())

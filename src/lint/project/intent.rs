@@ -105,6 +105,7 @@ pub(super) fn settle<'f>(diagnostics: &mut [Diagnostic], file: impl Fn(SourceId)
         let (rule, place) = (diagnostic.rule.id, diagnostic.finding.span);
         let is_explained = |file| {
             SWITCHES.contains(&rule) && reason_at(file, place, &|_| true).is_some()
+                || DOUBLING.contains(&rule) && has_hint(file, place)
                 || rule == "missing-prestop-delay" && delays::declines_hook(file, place)
                 || (SWITCHES.contains(&rule) || OFTEN_MEANT.contains(&rule)) && has_foreign_comment(file, place)
         };
@@ -183,15 +184,27 @@ const OFTEN_MEANT: &[&str] = &["pdb-blocks-eviction", "single-replica"];
 /// meant, and nobody here can read it.
 fn has_foreign_comment(file: &File, place: Span) -> bool {
     const LETTERS_OF_A_REASON: usize = 10;
-    let Some(document) = Document::around(file.source(), place) else { return false };
-    let Some((before, behind)) = document.text.split_at_checked(place.counted_from(document.base).start as usize)
-    else {
-        return false;
-    };
+    let comment = comment_at(file, place).unwrap_or_default();
+    comment.chars().filter(|letter| letter.is_alphabetic() && *letter > '\u{24f}').count() >= LETTERS_OF_A_REASON
+}
+
+/// Rules whose fixes let two pods run at once.
+const DOUBLING: &[&str] = &["autoscaler-floor", "recreate-downtime", "rollout-drops-all-pods", "single-replica"];
+
+/// Whether a comment at a place, however short, names what speaks against that, or one above its object names `Recreate`.
+fn has_hint(file: &File, place: Span) -> bool {
+    const HINTS: &[&str] = &["before scal", "in-memory", "migrat", "mixed version", "schema", "session", "sqlite"];
+    let names_strategy = |text: &str| has_any(text, &["`recreate`", "recreate on purpose", "recreate strategy"]);
+    comment_at(file, place).is_some_and(|text| has_any(&text.to_lowercase(), HINTS))
+        || reason_in_heading(file, place, &names_strategy).is_some()
+}
+
+/// What comments say in the line of a place, and right above it.
+fn comment_at(file: &File, place: Span) -> Option<String> {
+    let document = Document::around(file.source(), place)?;
+    let (before, behind) = document.text.split_at_checked(place.counted_from(document.base).start as usize)?;
     let above = before.rsplit('\n').skip(1).take_while(|line| line.trim_start().starts_with('#'));
-    let comments = behind.lines().next().and_then(|line| Some(line.split_once(" #")?.1)).into_iter().chain(above);
-    let letters = comments.flat_map(str::chars).filter(|letter| letter.is_alphabetic() && *letter > '\u{24f}');
-    letters.count() >= LETTERS_OF_A_REASON
+    Some(behind.lines().next().and_then(|line| Some(line.split_once(" #")?.1)).into_iter().chain(above).collect())
 }
 
 /// Words that say why there is one pod, and hold for an update, too.

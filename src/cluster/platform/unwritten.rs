@@ -1,0 +1,124 @@
+//! What a container runs and is told at its start that its manifest does not say: its Dockerfile and its scripts do.
+
+use super::mounted::file_at;
+use crate::cluster::{Cluster, ContainerRef, WorkloadRef};
+use crate::hook::{self, Dockerfile};
+use crate::source::Span;
+
+/// How many scripts are read for one container.
+const MOST_SCRIPTS: usize = 4;
+
+/// That, for one container.
+pub(in crate::cluster) struct Unwritten {
+    /// Where the container is named.
+    pub(super) place: Span,
+    /// Whether it ends before the others start.
+    pub(super) is_init: bool,
+    /// The lines of commands, each with whether it runs under a condition.
+    lines: Vec<(String, bool)>,
+    /// What `ENV` sets, and nothing in the manifest may set anew.
+    pub(super) variables: Vec<(String, String)>,
+}
+
+impl Unwritten {
+    /// The commands that may run.
+    pub(super) fn commands(&self) -> impl Iterator<Item = &str> {
+        self.lines.iter().map(|(line, _)| line.as_str())
+    }
+
+    /// Those that run at each start. One script often has a branch for each workload of its image.
+    pub(super) fn certain_commands(&self) -> impl Iterator<Item = &str> {
+        self.lines.iter().filter(|(_, is_conditional)| !is_conditional).map(|(line, _)| line.as_str())
+    }
+}
+
+impl Cluster<'_> {
+    /// The same for those containers of a workload of which something is known, init containers included.
+    pub(super) fn unwritten<'c>(&'c self, workload: WorkloadRef<'c>) -> &'c [Unwritten] {
+        let Some((known, template)) = self.unwritten.get(workload.id as usize).zip(self.template_of(workload)) else {
+            return &[];
+        };
+        known.get_or_init(|| {
+            let (regular, init) = (&template.spec.containers, &template.spec.init_containers);
+            let all = (0..).zip(regular.iter().chain(init));
+            let read = all.filter_map(|(index, container)| {
+                let is_init = index as usize >= regular.len();
+                self.read_start(ContainerRef { workload, index, container, native: false }, is_init)
+            });
+            read.collect()
+        })
+    }
+
+    fn read_start(&self, container: ContainerRef<'_>, is_init: bool) -> Option<Unwritten> {
+        let recipe = self.recipe_text(container).and_then(|(_, text)| hook::dockerfile(&text));
+        let by_image = recipe.iter().flat_map(|recipe| image_words(recipe, container)).collect::<Vec<_>>().join(" ");
+        let mut lines = lines_of(&by_image, false);
+        let written = container.words().flatten().collect::<Vec<_>>().join(" ");
+        let mut wanted: Vec<(String, bool)> = lines_of(&written, false).iter().chain(&lines).flat_map(paths).collect();
+        let files = if wanted.is_empty() { Vec::new() } else { self.mounted_files(container) };
+        let mut read = Vec::new();
+        while let Some((path, is_conditional)) = wanted.pop().filter(|_| read.len() < MOST_SCRIPTS) {
+            if read.contains(&path) {
+                continue;
+            }
+            let mounted =
+                file_at(&files, &path).filter(|file| super::beside::is_script(&path) || file.text.starts_with("#!"));
+            let text = mounted.map(|file| file.text.to_owned());
+            let Some(text) = text.or_else(|| Some(self.own_script(container, &path)?.text)) else { continue };
+            let more = lines_of(&text, is_conditional);
+            wanted.extend(more.iter().flat_map(paths));
+            lines.extend(more);
+            read.push(path);
+        }
+        let mut variables = recipe.map_or_default(|recipe| recipe.variables);
+        variables.retain(|(name, _)| !container.env_from && container.env.iter().all(|it| it.name != *name));
+        (!lines.is_empty() || !variables.is_empty()).then(|| Unwritten {
+            place: container.title(),
+            is_init,
+            lines,
+            variables,
+        })
+    }
+}
+
+/// What an image starts, as far as a container leaves it to that.
+fn image_words<'r>(recipe: &'r Dockerfile, container: ContainerRef<'_>) -> impl Iterator<Item = &'r str> + use<'r> {
+    let entrypoint = recipe.entrypoint.as_ref().filter(|_| container.command.is_none());
+    let command = recipe.command.as_ref().filter(|_| container.words().next().is_none());
+    entrypoint.into_iter().chain(command).flat_map(|call| &call.words).map(String::as_str)
+}
+
+/// The words of a line that may name a script.
+fn paths((line, is_conditional): &(String, bool)) -> impl Iterator<Item = (String, bool)> {
+    let words = line.split([' ', '\t', ';', '&', '"', '\'']).filter(|word| word.contains(['/', '.']));
+    words.map(|word| (word.to_owned(), *is_conditional))
+}
+
+/// The lines of a script that do more than to print, each with whether it stands in a branch or a function.
+fn lines_of(script: &str, is_conditional: bool) -> Vec<(String, bool)> {
+    let mut depth = 0_usize;
+    let script = script.replace("\\\n", " ");
+    let lines = script.lines().map(|line| line.split(" #").next().unwrap_or(line).trim());
+    let commands = lines.filter(|line| !line.is_empty() && !line.starts_with('#')).filter_map(|line| {
+        let count = |some: [&str; 3]| line.split([' ', '\t', ';']).filter(|word| some.contains(word)).count();
+        depth += count(["if", "case", "{"]);
+        let is_inside = is_conditional || depth > 0 || line.starts_with(['[']) || line.starts_with("test ");
+        depth = depth.saturating_sub(count(["fi", "esac", "}"]));
+        let only_prints = line.starts_with("echo ") && !line.contains(['&', ';', '|']);
+        (!only_prints).then(|| (line.to_owned(), is_inside))
+    });
+    commands.collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::lines_of;
+
+    #[test]
+    fn what_stands_in_a_branch_may_not_run() {
+        let script = "#!/bin/sh\necho migrating\nprepare \\\n all # quietly\ncase $1 in\n beat) clock;;\nesac\n\
+                      [ -n \"$ALL\" ] && reset\nif a; then b; fi\nserve\n";
+        let certain = lines_of(script, false).into_iter().filter(|(_, is_conditional)| !is_conditional);
+        assert_eq!(certain.map(|(line, _)| line).collect::<Vec<_>>(), ["prepare   all", "serve"]);
+    }
+}
