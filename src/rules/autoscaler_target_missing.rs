@@ -13,6 +13,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
             MissedTarget::Group(target, ..) => cluster.named_by(autoscaler, target),
         };
         let is_of_release = missed.lacks_release();
+        let if_meant = if missed.is_guess(autoscaler.object) { ", if that is what it is to scale" } else { "" };
         let pods = meant.and_then(|meant| cluster.replicas_of(meant).declared);
         // That this autoscaler asks for several proves nothing.
         let obstacle = meant.and_then(|meant| match pods {
@@ -70,7 +71,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
                 Finding::at(target.block.place(), format!("{title} {fault}"))
                     .label(label)
                     .because(workload.object.title(), "this is probably what it should scale")
-                    .help(format!("write {}", lines.join(" and ")))
+                    .help(format!("write {}{if_meant}", lines.join(" and ")))
             }
         };
         if let Some(obstacle) = obstacle.filter(|it| it.harms() && autoscaler.max.known() != Some(&1)) {

@@ -14,9 +14,8 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         }
         let long = cluster.long_job(workload).filter(|deadline| is_default || fails && grace.seconds < deadline.value);
         let Some(deadline) = long else { continue };
-        let comes_again = cluster.is_caught_up(workload);
         let then = match fails {
-            true if comes_again => "its work waits for the next run",
+            true if cluster.is_caught_up(workload) => "its work waits for the next run",
             true => "the job has failed for good",
             false => "its work begins anew",
         };
@@ -58,10 +57,6 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         .about(workload.subject());
         if fails {
             finding = finding.because(retries.place().unwrap_or(place), "no second try");
-            // Who starts it by hand looks after it.
-            if !workload.is_started_by_hand() && !comes_again && !cluster.is_session(workload) {
-                finding = finding.severity(Severity::Warning);
-            }
         }
         out.push(finding);
     }

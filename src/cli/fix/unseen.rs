@@ -124,7 +124,7 @@ fn changes_in(top: &Path, rendered: &BTreeSet<PathBuf>, known: &BTreeSet<&Path>)
     for file in files.map(ignore::DirEntry::into_path) {
         let name = name_of(&file);
         let has_ending = |(_, end)| ENDINGS.contains(&end) || OF_TEMPLATES.contains(&end);
-        let may_be_one = is_of_tasks(&name) || name.rsplit_once('.').is_none_or(has_ending);
+        let may_be_one = is_of_tasks(&name) || name.rsplit_once('.').is_none_or(has_ending) && !name.contains(".md.");
         let Some(text) = may_be_one.then(|| read(&file)).flatten().filter(|text| !is_unit_test(text)) else { continue };
         let text = text.replace('\r', "").replace("\\\n", " ");
         let change = |effect| Change { file: path(&file), effect };

@@ -95,12 +95,6 @@ impl Cluster<'_> {
             || workload.object.metadata.annotations.get("argocd.argoproj.io/hook").is_some()
     }
 
-    /// Whether people work in the pod of a job, by a Service of its own that is open to the outside: its deadline ends their
-    /// session, and a second try would not bring that back.
-    pub fn is_session(&self, job: WorkloadRef<'_>) -> bool {
-        self.services_of(job).any(|it| !self.is_inside(it) && self.workloads_of_service(it).all(|one| one.is_job()))
-    }
-
     /// Whether a Job runs in the cluster right now, and may not try again.
     pub fn has_its_last_try(&self, workload: WorkloadRef<'_>) -> bool {
         let Some(live) = workload.object.live().filter(|_| self.is_live(workload.id)) else { return false };

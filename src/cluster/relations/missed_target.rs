@@ -1,6 +1,6 @@
 //! What an autoscaler that scales nothing was probably meant to scale.
 
-use super::near_miss::{is_slip_for, resembles};
+use super::near_miss::{is_slip_for, resembles, without_kind};
 use super::purpose::is_region;
 use crate::cluster::{Cluster, Distance, Of, WorkloadRef};
 use crate::model::{Autoscaler, AutoscalerKind, Body, Field, Object, TargetRef, group_of, is_custom, relevant};
@@ -21,6 +21,14 @@ impl MissedTarget<'_> {
         let Self::Name(target, workload) = self else { return false };
         let own = workload.object.name().strip_prefix("release-name-");
         own.is_some() && own == target.name.known().map(String::as_str)
+    }
+
+    /// Whether the workload is only taken for the one that was meant as there is no other: no name has its name in it.
+    pub fn is_guess(&self, autoscaler: &Object) -> bool {
+        let Self::Name(target, workload) = self else { return false };
+        let its = without_kind(workload.object.name());
+        let is_like = |name: &str| name.contains(its) || its.contains(without_kind(name)) || resembles(its, name);
+        !is_like(autoscaler.name()) && !target.name.known().is_some_and(|name| is_like(name))
     }
 }
 
@@ -97,6 +105,7 @@ impl Cluster<'_> {
         let is_custom = target.api_version.known().is_some_and(|version| is_custom(group_of(version)));
         if is_custom && !relevant(kind)
             || self.workload_of_autoscaler(autoscaler).is_some()
+            || self.is_open
             || self.may_lack(autoscaler.id, kind)
             || is_to_be_replaced(name)
             || self.may_come_later(autoscaler.object, kind, name)

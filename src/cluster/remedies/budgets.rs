@@ -72,12 +72,14 @@ impl Cluster<'_> {
             return (format!("{help}, once {room}"), None);
         }
         // While an evicted pod has nowhere to start, its budget lets no other one go.
+        let local = if self.may_get_folders_of_nodes(workload) && self.keeps_apart(workload).is_none() {
+            "; where their volumes are folders of nodes, as this project has them, first give each a node to itself, or the \
+             drain of a node with two of them never ends"
+        } else {
+            ""
+        };
         match self.tie_of(workload) {
-            None if self.may_get_folders_of_nodes(workload) && self.keeps_apart(workload).is_none() => {
-                let local = "where their volumes are folders of nodes, as this project has them";
-                let ends = "the drain of a node with two of them never ends";
-                (format!("{help}; {local}, first give each a node to itself, or {ends}"), None)
-            }
+            None if !local.is_empty() => (format!("{help}{local}"), None),
             None => (format!("{help}, unless there is only one node"), self.new_budget(workload, &amount)),
             Some(Tie::Volumes { apart: true }) => {
                 let waits = "each drain then waits until the node before is back, with the volume on it";
@@ -92,7 +94,7 @@ impl Cluster<'_> {
             }
             Some(Tie::Label(label)) => {
                 let ends = "a single node could never be drained";
-                (format!("{help}, but only if several nodes have the label `{label}`: {ends}"), None)
+                (format!("{help}, but only if several nodes have the label `{label}`: {ends}{local}"), None)
             }
         }
     }

@@ -46,8 +46,11 @@ fn is_called_a_delay(name: &str) -> bool {
     const DELAYS: &[&str] = &[
         "beforeshutdown",
         "delayshutdown",
+        "lameduckdelay",
+        "lameducksec",
         "shutdowndelay",
         "shutdownfailhealthcheck",
+        "shutdownlameduck",
         "shutdownsleep",
         "shutdownwaitduration",
         "shutdownwaitperiod",
@@ -58,7 +61,7 @@ fn is_called_a_delay(name: &str) -> bool {
     const OF_OTHERS: &[&str] = &["idle", "instance", "job", "max", "node", "quarkus", "time", "worker"];
     let letters = name.to_ascii_lowercase().replace(|it: char| !it.is_ascii_lowercase(), "");
     let has = |words: &[&str]| words.iter().any(|word| letters.contains(word));
-    has(DELAYS) && has(&["delay", "fail", "sleep", "wait"]) && !has(OF_OTHERS)
+    has(DELAYS) && has(&["delay", "fail", "lameduck", "sleep", "wait"]) && !has(OF_OTHERS)
 }
 
 #[cfg(test)]
