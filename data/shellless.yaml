@@ -4,12 +4,7 @@
 # except: how the names of images begin that have a shell, or may have one for a start script. since: the first version without one.
 # has: programs that it has after all. lacks: it lacks these alone.
 # Python's images had dash before those of Debian 12.
-- {image: "*/distroless/base*", but: [debug], source: "https://github.com/GoogleContainerTools/distroless#debug-images"}
-- {image: "*/distroless/cc*", but: [debug], source: "https://github.com/GoogleContainerTools/distroless#debug-images"}
-- {image: "*/distroless/java*", but: [debug], source: "https://github.com/GoogleContainerTools/distroless#debug-images"}
-- {image: "*/distroless/nodejs*", but: [debug], source: "https://github.com/GoogleContainerTools/distroless#debug-images"}
-- {image: "*/distroless/python3*", but: [debug], except: [python3-debian10, python3-debian11], source: "https://github.com/GoogleContainerTools/distroless#debug-images"}
-- {image: "*/distroless/static*", but: [debug], source: "https://github.com/GoogleContainerTools/distroless#debug-images"}
+- {image: "*/distroless/*", but: [debug], except: [debug, python2, python3-debian10, python3-debian11], source: "https://github.com/GoogleContainerTools/distroless#debug-images"}
 - {image: "*/static-debian*", but: [debug], source: "https://github.com/GoogleContainerTools/distroless#debug-images"}
 # Chainguard has hundreds of images, and gives a shell to any whose start script needs one: only those known to have none.
 - {image: "*chainguard/glibc-dynamic", but: ["-dev", "-full"], source: "https://edu.chainguard.dev/chainguard/containers/migration/migration-tips/"}

@@ -103,9 +103,10 @@ pub(super) fn is_braces(node: Node<'_>) -> bool {
     node.value() == Value::Mapping && node.style() == Style::Flow && is_lone(node.entries())
 }
 
-/// `[IMAGE]` without quotes is a list for YAML.
+/// `[IMAGE]` without quotes is a list for YAML. `[TCP]` is one by mistake.
 fn is_brackets(node: Node<'_>) -> bool {
-    only(node).is_some_and(|word| word.text().len() > 2 && is_constant(word.text()))
+    const FIELDS: &[&str] = &["ENV", "IMAGE", "NAME", "NAMESPACE", "PORT", "REPLICAS", "TAG", "VERSION"];
+    only(node).is_some_and(|word| word.text().split(['_', '-']).any(|part| FIELDS.contains(&part)))
 }
 
 /// The only item of a list in brackets.

@@ -23,6 +23,10 @@ const FORBIDDING: &[&str] = &[
     "singleton",
 ];
 
+/// What says so in the heading of a manifest, which speaks of much else.
+const IN_HEADINGS: &[&str] =
+    &["1 instance|pod|replica only", "2 _ would double|duplicate", "exactly|only 1 instance|pod|replica", "singleton"];
+
 /// What gives a reason for one pod, unless the comment has a word that is [`INVITING`] more.
 const REASONS: &[&str] =
     &["1 _ to avoid|prevent", "2|extra|more|multiple|several _ collides|exits|fails|refused|would"];
@@ -52,7 +56,8 @@ const GAP: usize = 3;
 /// Whether a comment says that there may be one pod only: behind an offset of a text, right above its line, or above
 /// the manifest that it is in.
 pub(crate) fn forbids_more(text: &str, at: u32) -> bool {
-    forbids(&comment_at(text, at)) || start_of_manifest(text, at).is_some_and(|start| recreates_for_one(text, start))
+    forbids(&comment_at(text, at))
+        || start_of_manifest(text, at).is_some_and(|start| says(&comment_at(text, start), IN_HEADINGS))
 }
 
 fn start_of_manifest(text: &str, at: u32) -> Option<u32> {
@@ -86,14 +91,19 @@ fn comment_at(text: &str, at: u32) -> String {
 
 fn forbids(comment: &str) -> bool {
     let may_invite = words(comment).any(|word| INVITING.contains(&word));
+    says(comment, FORBIDDING) || !may_invite && says(comment, REASONS)
+}
+
+/// Whether a clause of a comment has one of some patterns, and does not speak of an election that makes it safe.
+fn says(comment: &str, patterns: &[&str]) -> bool {
     comment.split(['.', ',', ';', ':', '!', '(', ')']).any(|clause| {
         let words: Vec<&str> = words(clause).collect();
-        let says = |pattern: &&str| {
+        let has = |pattern: &&str| {
             let mut rests = (0..words.len()).filter_map(|start| after(pattern, words.get(start..)?));
             rests.any(|rest| OTHERWISE.iter().all(|it| after(it, rest).is_none()))
         };
-        let elects = || says(&"uses|with leader election") && !says(&"unless|until");
-        (FORBIDDING.iter().any(says) || !may_invite && REASONS.iter().any(says)) && !elects()
+        let elects = || has(&"uses|with leader election") && !has(&"unless|until");
+        patterns.iter().any(has) && !elects()
     })
 }
 
@@ -153,6 +163,7 @@ mod tests {
             ("replicas: 1 # must be 12 in December\n", false),
             ("# Exactly one pod.\napiVersion: apps/v1\nspec:\n  replicas: 1\n", true),
             ("# Exactly one pod.\napiVersion: v1\n---\nspec:\n  replicas: 1\n", false),
+            ("# Do not scale by hand.\napiVersion: apps/v1\nspec:\n  replicas: 1\n", false),
             ("# singleton\npaused: true\nreplicas: 1\n# singleton\n", false),
         ] {
             let at = u32::try_from(text.find("replicas").unwrap()).unwrap();

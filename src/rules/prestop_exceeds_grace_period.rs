@@ -41,7 +41,8 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         finding = if takes.as_secs() > 24 * 3600 {
             finding.help("let the hook end before the grace period does: SIGTERM comes only behind it")
         } else if cluster.outlives_its_client(container) {
-            finding.help("make it a native sidecar, or shorten the delay: with a longer grace period the pod stays for all of it")
+            let or = if container.native { "" } else { "make it a native sidecar, or " };
+            finding.help(format!("{or}shorten the delay: with a longer grace period the pod stays for all of it"))
         } else if let Some(shorter) = cluster.spot_advice(container.workload, enough) {
             finding.help(shorter)
         } else {

@@ -179,8 +179,8 @@ fn advice(process: &Process<'_>, blocked: Blocked) -> String {
         }
         _ if process.is_one_of_several_jobs() => to_all,
         Frame::Script if process.is_beside_worker() => format!("start `{command}` with `&`, too; then {to_all}"),
-        Frame::Script if process.is_beside_daemon() => {
-            format!("start each program with `&`, in place of an option such as `--detach`; then {to_all}")
+        Frame::Script if process.is_beside_detached_worker() => {
+            format!("start the worker with `&` in place of `--detach`, and `{command}` with `&`, too; then {to_all}")
         }
         _ if process.does_chores() && process.is_piped() => {
             format!("if `{command}` soon ends by itself, {between}; if it does not, {}", pass_on())

@@ -571,7 +571,7 @@ fn an_error_is_an_info_where_a_command_takes_it_away() {
         (blocks, &guarded, "cd k8s && sed -i 's/replicas: 1/replicas: 3/' tide.yaml", ("k8s", "dev")),
         (blocks, &guarded, "kubectl autoscale deploy/tide --min=3 --max=9", ("min=3", "min=1")),
         ("pdb-rejected", &worded, "sed -i s/fewest/$PODS/ k8s/tide.yaml", ("fewest", "tide")),
-        (blocks, &guarded, "sed -i \"s/replicas: 1/replicas: $PODS/\" k8s/tide.yaml", ("$PODS", "1")),
+        (blocks, &guarded, "sed -i \"s/replicas: 1/replicas: $PODS/\" k8s/tide.yaml", ("$PODS", "${PODS:-1}")),
         (blocks, &open, "kubectl scale deploy/tide --replicas=3", ("tide", "ebb")),
         (blocks, &guarded, "kustomize edit set replicas tide=3", ("tide", "ebb")),
         ("prestop-unexpanded-variable", &hooked, "envsubst < k8s/tide.yaml", ("tide", "ebb")),
@@ -587,13 +587,15 @@ fn an_error_is_an_info_where_a_command_takes_it_away() {
 }
 
 #[test]
-fn a_warning_is_an_info_where_sed_replaces_the_whole_value() {
-    let scaler = "---\napiVersion: autoscaling/v2\nkind: HorizontalPodAutoscaler\nmetadata: {name: tide}\n\
-                  spec: {scaleTargetRef: {apiVersion: apps/v1, kind: Deployment, name: tide-app}, maxReplicas: 9}\n";
-    for (word, severity) in [("tide-app", "info"), ("app", "warning"), ("tide", "warning")] {
-        let script = format!("sed -i s/{word}/$NAME/g k8s/tide.yaml");
-        let files = [("k8s/tide.yaml", &*format!("{TIDE}{scaler}")), ("deploy.sh", &script)];
-        assert_eq!(first_finding("autoscaler-target-missing", &files)["severity"], severity, "{script}");
+fn a_script_may_give_a_single_pod_others_in_its_own_namespace() {
+    let manifests = TIDE.replace("{name: tide}", "{name: tide, namespace: production}");
+    for (namespace, is_said) in [("production", true), ("load", false)] {
+        let script = format!("kubectl autoscale deploy/tide -n {namespace} --min=3 --max=9");
+        let budget = "---\napiVersion: policy/v1\nkind: PodDisruptionBudget\nmetadata: {name: tide, namespace: production}\n\
+                      spec: {maxUnavailable: 1, selector: {matchLabels: {app: tide}}}\n";
+        let files = [("k8s/tide.yaml", &*format!("{manifests}{budget}")), ("deploy.sh", &script)];
+        let finding = first_finding("single-replica", &files);
+        assert_eq!(finding["message"].as_str().unwrap().ends_with("gives it more pods"), is_said, "{finding}");
     }
 }
 

@@ -122,6 +122,7 @@ impl Cluster<'_> {
     /// Source: kubernetes `pkg/kubelet/volumemanager/populator`, `processPodVolumes`; <https://docs.k3s.io/storage>
     pub fn doubt_about(&self, workload: WorkloadRef<'_>, held: HeldClaim<'_>) -> Option<&'static str> {
         const OF_A_NODE: &[&str] = &["hostpath", "local", "localpv", "lvm"];
+        const OF_NETWORKS: &[&str] = &["ceph", "drbd", "iscsi", "linstor", "longhorn", "piraeus", "rbd"];
         if held.by_pod {
             return None;
         }
@@ -130,7 +131,8 @@ impl Cluster<'_> {
         }
         let (claim, provided) = (held.claim, &self.owner.provided);
         let is_called_local = |class: &String| {
-            self.provisioner_of(class).is_none() && class.split('-').any(|word| OF_A_NODE.contains(&word))
+            let has = |words: &[&str]| class.split('-').any(|word| words.contains(&word));
+            self.provisioner_of(class).is_none() && has(OF_A_NODE) && !has(OF_NETWORKS)
         };
         match provided.supply_of(claim) {
             Some(supply) => (!supply.moves)

@@ -156,14 +156,7 @@ impl Cluster<'_> {
             let mut variables = self.containers(workload).flat_map(|container| self.mapped_variables(container));
             variables.find_map(|(place, name, value)| Some((place, sign_in_variable(name, value)?)))
         };
-        let unwritten = || {
-            self.unwritten(workload).iter().filter(|it| !it.is_init).find_map(|it| {
-                let mut commands = it.certain_commands().map(|line| line.split_whitespace().collect::<Vec<_>>());
-                let why = commands.find_map(|words| Some(sole_program(&words, None)?.why.as_str()));
-                let set = || it.variables.iter().find_map(|(name, value)| sign_in_variable(name, value));
-                Some((it.place, why.or_else(set)?))
-            })
-        };
+        let unwritten = || self.unwritten(workload).iter().find_map(|it| Some((it.place, it.sign_of_one?)));
         let open = || Some((self.containers(workload).find_map(|it| self.open_switch(it))?, BY_OPEN_SWITCH));
         self.containers(workload)
             .find_map(sign_in)
@@ -223,7 +216,7 @@ pub(super) fn has_part(name: &str, words: &[&str]) -> bool {
 }
 
 /// Why a variable is for one pod.
-fn sign_in_variable(name: &str, value: &str) -> Option<&'static str> {
+pub(super) fn sign_in_variable(name: &str, value: &str) -> Option<&'static str> {
     match (name, value) {
         ("SESSION_BACKEND" | "SESSION_DRIVER" | "SESSION_STORE" | "SESSION_TYPE", "file" | "filesystem" | "memory") => {
             Some("each of its pods has sessions of its own")
@@ -309,6 +302,11 @@ fn sign_in(container: ContainerRef<'_>) -> Option<(Span, &'static str)> {
     let told = || Some((own.env.iter().find(counts_one)?.place, TOLD));
     let set = || own.env.iter().find_map(|it| Some((it.place, sign_in_variable(&it.name, it.value.as_ref()?)?)));
     sole.map(|row| (container.title(), row.why.as_str())).or_else(told).or_else(set)
+}
+
+/// Why a command is for one pod.
+pub(super) fn sign_in_command(command: &str) -> Option<&'static str> {
+    Some(&sole_program(&command.split_whitespace().collect::<Vec<_>>(), None)?.why)
 }
 
 /// The program of which only one may run, by the words of a command or the last two parts of an image's repository.

@@ -15,6 +15,7 @@ const UPGRADES: &[&str] = &[
     "db push",
     "db upgrade",
     "db:prepare",
+    "db:schema:load",
     "dbmate up",
     "drizzle-kit push",
     "drush updb",
@@ -32,7 +33,6 @@ const WIPES: &[&str] = &[
     "--force-reset",
     "db:drop",
     "db:reset",
-    "db:schema:load",
     "db:wipe",
     "ecto.reset",
     "flyway clean",
@@ -49,7 +49,7 @@ const OF_HIBERNATE: &[&str] = &["ddlauto", "databasegeneration", "schemamanageme
 
 /// What a command or a setting does to a database.
 #[derive(Copy, Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
-enum Change {
+pub(super) enum Change {
     Migration,
     Wipe,
 }
@@ -60,10 +60,9 @@ impl Cluster<'_> {
         let does_itself = |container: &Container| {
             names_migration(container.name()) || container.image_name().is_some_and(|name| holds(&MIGRATING, name))
         };
-        let mut commands = self.unwritten(workload).iter().flat_map(|it| it.commands());
         self.all_of_pod(workload).any(does_itself)
             || self.certain_change(workload).is_some()
-            || commands.any(|command| by_command(command).is_some())
+            || self.unwritten(workload).iter().any(|it| it.may_migrate)
     }
 
     /// Whether it empties that database.
@@ -78,10 +77,7 @@ impl Cluster<'_> {
             plain.map(|it| by_setting(&it.name, it.value.as_deref())).chain([by_command(&command)])
         });
         let variables = self.containers(workload).flat_map(|container| self.written_variables(container));
-        let unwritten = self.unwritten(workload).iter().flat_map(|it| {
-            let variables = it.variables.iter().map(|(name, value)| by_setting(name, Some(value)));
-            variables.chain(it.certain_commands().map(by_command))
-        });
+        let unwritten = self.unwritten(workload).iter().map(|it| it.change);
         written.chain(variables.map(|it| by_setting(it.name, it.text))).chain(unwritten).max()?
     }
 
@@ -90,8 +86,9 @@ impl Cluster<'_> {
     }
 }
 
-fn by_command(command: &str) -> Option<Change> {
-    if WIPES.iter().any(|wipe| command.contains(wipe)) {
+pub(super) fn by_command(command: &str) -> Option<Change> {
+    let ends_there = |rest: &str| !rest.starts_with(|it: char| it.is_ascii_alphanumeric() || it == '_');
+    if WIPES.iter().any(|wipe| command.contains(wipe) && command.split(wipe).skip(1).any(ends_there)) {
         return Some(Change::Wipe);
     }
     let flags = command.split_whitespace().filter_map(|word| word.strip_prefix('-')?.split_once('='));
@@ -104,7 +101,7 @@ fn names_migration(word: &str) -> bool {
 }
 
 /// A value that is not known may ask for a migration.
-fn by_setting(name: &str, value: Option<&str>) -> Option<Change> {
+pub(super) fn by_setting(name: &str, value: Option<&str>) -> Option<Change> {
     let is_set = value.is_some_and(is_on);
     let is_told = matches!(value, None | Some("update" | "create" | "create-drop" | "drop-and-create"));
     if !is_set && !is_told {
@@ -153,6 +150,7 @@ mod tests {
             ("goose up && exec ./server", Some(Migration)),
             ("npx prisma db push --force-reset", Some(Wipe)),
             ("java -Dspring.jpa.hibernate.ddl-auto=create -jar shop.jar", Some(Wipe)),
+            ("python manage.py flushexpiredtokens", None),
             ("./server --skip-migrations", None),
         ] {
             assert_eq!(by_command(command), change, "{command}");

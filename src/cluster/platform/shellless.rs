@@ -315,7 +315,6 @@ mod tests {
             "gcr.io/distroless/base@sha256:00",
             "gcr.io/distroless/python3-debian11:nonroot",
             "acme/distroless:1",
-            "registry.example.com/distroless/shop:1",
             "cgr.dev/chainguard/nginx:latest-dev",
             "cgr.dev/chainguard/wolfi-base:latest",
             "cgr.dev/chainguard/redis:latest",

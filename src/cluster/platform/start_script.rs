@@ -124,10 +124,11 @@ impl Process<'_> {
         !self.is_in_background() && self.scripts().any(leaves_one)
     }
 
-    /// Whether an earlier command of its script goes there by itself, to be killed when the container ends.
-    pub fn is_beside_daemon(&self) -> bool {
-        let detaches = |word: &str| ["--daemon", "--daemonize", "--detach"].contains(&word);
-        self.script_words().any(detaches) && !self.entry.command.iter().any(|word| detaches(word))
+    /// Whether such a worker goes there by itself, to be killed when the container ends.
+    pub fn is_beside_detached_worker(&self) -> bool {
+        let mut commands = self.scripts().flat_map(|script| script.split([';', '&', '\n']));
+        let detaches = |it: &str| it.contains(" --detach") && !it.contains('#') && starts_fetcher(it);
+        commands.any(detaches) && !self.entry.command.iter().any(|word| word == "--detach")
     }
 
     /// Whether its script sleeps for a minute or more at a time, or for a time that is not written out.

@@ -67,9 +67,8 @@ impl Cluster<'_> {
         };
         let called = || Some((self.undeclared_port_of_store(workload)?, LISTENS_AS_STORE));
         let by_image = || {
-            let told = self.unwritten(workload).iter().find(|it| it.variables.iter().any(|(_, it)| is_embedded(it)))?;
-            (!told.is_init && !self.containers(workload).any(|it| self.has_database_server(it)))
-                .then_some((told.place, OWN_DATABASE))
+            let told = self.unwritten(workload).iter().find(|it| it.has_own_database)?;
+            (!self.containers(workload).any(|it| self.has_database_server(it))).then_some((told.place, OWN_DATABASE))
         };
         self.containers(workload).find_map(state_in).or_else(mapped).or_else(in_file).or_else(called).or_else(by_image)
     }
@@ -105,7 +104,7 @@ impl Cluster<'_> {
 }
 
 /// Whether a value, or a flag with its value, leads to a database that runs in the program itself.
-fn is_embedded(value: &str) -> bool {
+pub(super) fn is_embedded(value: &str) -> bool {
     let value = value.split_once('=').filter(|_| value.starts_with('-')).map_or(value, |(_, value)| value);
     // As .NET writes it.
     let source =

@@ -1,6 +1,10 @@
 //! What a container runs and is told at its start that its manifest does not say: its Dockerfile and its scripts do.
 
+use super::alone::{sign_in_command, sign_in_variable};
+use super::beside::is_script;
 use super::mounted::file_at;
+use super::schema::{Change, by_command, by_setting};
+use super::state::is_embedded;
 use crate::cluster::{Cluster, ContainerRef, WorkloadRef};
 use crate::hook::{self, Dockerfile};
 use crate::source::Span;
@@ -8,28 +12,19 @@ use crate::source::Span;
 /// How many scripts are read for one container.
 const MOST_SCRIPTS: usize = 4;
 
-/// That, for one container.
+/// What that comes to for one container. One script often has a branch for each workload of its image, so only what runs
+/// at each start counts, unless a field says otherwise.
 pub(in crate::cluster) struct Unwritten {
     /// Where the container is named.
     pub(super) place: Span,
-    /// Whether it ends before the others start.
-    pub(super) is_init: bool,
-    /// The lines of commands, each with whether it runs under a condition.
-    lines: Vec<(String, bool)>,
-    /// What `ENV` sets, and nothing in the manifest may set anew.
-    pub(super) variables: Vec<(String, String)>,
-}
-
-impl Unwritten {
-    /// The commands that may run.
-    pub(super) fn commands(&self) -> impl Iterator<Item = &str> {
-        self.lines.iter().map(|(line, _)| line.as_str())
-    }
-
-    /// Those that run at each start. One script often has a branch for each workload of its image.
-    pub(super) fn certain_commands(&self) -> impl Iterator<Item = &str> {
-        self.lines.iter().filter(|(_, is_conditional)| !is_conditional).map(|(line, _)| line.as_str())
-    }
+    /// Why there may be one such pod only.
+    pub(super) sign_of_one: Option<&'static str>,
+    /// Whether its database runs in the program.
+    pub(super) has_own_database: bool,
+    /// What it does to its database.
+    pub(super) change: Option<Change>,
+    /// Whether it does anything of that kind, be it in a branch.
+    pub(super) may_migrate: bool,
 }
 
 impl Cluster<'_> {
@@ -61,8 +56,7 @@ impl Cluster<'_> {
             if read.contains(&path) {
                 continue;
             }
-            let mounted =
-                file_at(&files, &path).filter(|file| super::beside::is_script(&path) || file.text.starts_with("#!"));
+            let mounted = file_at(&files, &path).filter(|file| is_script(&path) || file.text.starts_with("#!"));
             let text = mounted.map(|file| file.text.to_owned());
             let Some(text) = text.or_else(|| Some(self.own_script(container, &path)?.text)) else { continue };
             let more = lines_of(&text, is_conditional);
@@ -72,12 +66,22 @@ impl Cluster<'_> {
         }
         let mut variables = recipe.map_or_default(|recipe| recipe.variables);
         variables.retain(|(name, _)| !container.env_from && container.env.iter().all(|it| it.name != *name));
-        (!lines.is_empty() || !variables.is_empty()).then(|| Unwritten {
-            place: container.title(),
-            is_init,
-            lines,
-            variables,
-        })
+        (!lines.is_empty() || !variables.is_empty()).then(|| sum_up(container.title(), &lines, &variables, is_init))
+    }
+}
+
+/// `variables` are those of `ENV` that nothing in the manifest may set anew.
+fn sum_up(place: Span, lines: &[(String, bool)], variables: &[(String, String)], is_init: bool) -> Unwritten {
+    let certain = || lines.iter().filter(|(_, is_conditional)| !is_conditional).map(|(line, _)| line.as_str());
+    let set = || variables.iter().find_map(|(name, value)| sign_in_variable(name, value));
+    let by_settings = variables.iter().map(|(name, value)| by_setting(name, Some(value)));
+    Unwritten {
+        place,
+        sign_of_one: certain().find_map(sign_in_command).or_else(set).filter(|_| !is_init),
+        // That of GeoIP is only read.
+        has_own_database: !is_init && variables.iter().any(|(name, it)| is_embedded(it) && !name.contains("GEO")),
+        change: certain().map(by_command).chain(by_settings).max().flatten(),
+        may_migrate: lines.iter().any(|(line, _)| by_command(line).is_some()),
     }
 }
 
@@ -99,15 +103,19 @@ fn lines_of(script: &str, is_conditional: bool) -> Vec<(String, bool)> {
     let mut depth = 0_usize;
     let script = script.replace("\\\n", " ");
     let lines = script.lines().map(|line| line.split(" #").next().unwrap_or(line).trim());
-    let commands = lines.filter(|line| !line.is_empty() && !line.starts_with('#')).filter_map(|line| {
-        let count = |some: [&str; 3]| line.split([' ', '\t', ';']).filter(|word| some.contains(word)).count();
+    let mut commands = Vec::new();
+    for line in lines.filter(|line| !line.is_empty() && !line.starts_with('#')) {
+        let count = |some: [&str; 3]| line.split([' ', '\t', ';', ')']).filter(|word| some.contains(word)).count();
         depth += count(["if", "case", "{"]);
-        let is_inside = is_conditional || depth > 0 || line.starts_with(['[']) || line.starts_with("test ");
+        let is_inside = is_conditional || depth > 0 || line.starts_with('[') || line.starts_with("test ");
         depth = depth.saturating_sub(count(["fi", "esac", "}"]));
-        let only_prints = line.starts_with("echo ") && !line.contains(['&', ';', '|']);
-        (!only_prints).then(|| (line.to_owned(), is_inside))
-    });
-    commands.collect()
+        if !line.starts_with("echo ") || line.contains("&&") || line.contains([';', '|']) {
+            let (first, otherwise) = line.split_once("||").unzip();
+            commands.push((first.unwrap_or(line).to_owned(), is_inside));
+            commands.extend(otherwise.map(|rest| (rest.to_owned(), true)));
+        }
+    }
+    commands
 }
 
 #[cfg(test)]
@@ -117,7 +125,7 @@ mod tests {
     #[test]
     fn what_stands_in_a_branch_may_not_run() {
         let script = "#!/bin/sh\necho migrating\nprepare \\\n all # quietly\ncase $1 in\n beat) clock;;\nesac\n\
-                      [ -n \"$ALL\" ] && reset\nif a; then b; fi\nserve\n";
+                      [ -n \"$ALL\" ] && reset\nif a; then b; fi\nwipe(){\n drop\n}\necho drop >&2\nserve|| drop\n";
         let certain = lines_of(script, false).into_iter().filter(|(_, is_conditional)| !is_conditional);
         assert_eq!(certain.map(|(line, _)| line).collect::<Vec<_>>(), ["prepare   all", "serve"]);
     }

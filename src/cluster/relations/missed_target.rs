@@ -105,7 +105,6 @@ impl Cluster<'_> {
         let is_custom = target.api_version.known().is_some_and(|version| is_custom(group_of(version)));
         if is_custom && !relevant(kind)
             || self.workload_of_autoscaler(autoscaler).is_some()
-            || self.is_open
             || self.may_lack(autoscaler.id, kind)
             || is_to_be_replaced(name)
             || self.may_come_later(autoscaler.object, kind, name)
@@ -163,7 +162,10 @@ impl Cluster<'_> {
                 let mut like = near.iter().filter(like).filter(free);
                 like.next().filter(|_| like.next().is_none())
             });
-        Some(MissedTarget::Name(target, *meant?))
+        // What is not built here may bring the target, unless that is this workload by a slip.
+        let is_sure =
+            |it: &&WorkloadRef<'c>| !self.is_open || it.object.name() == name || resembles(it.object.name(), name);
+        Some(MissedTarget::Name(target, *meant.filter(is_sure)?))
     }
 
     /// Whether a Service of a name stands beside a workload that has a Service or a budget of its own, and is for other

@@ -333,7 +333,7 @@ impl Cluster<'_> {
             other.ports.iter().any(asks) && other.ports.iter().any(leads_there)
         };
         are_at_odds(name, own)
-            || purpose(name) == purpose("http") && !may_stand_for(name, own)
+            || purpose(name) == purpose("http") && purpose(own).is_none() && !may_stand_for(name, own)
             || are_siblings(name, own)
             || self.workloads_of_service(service).take(1).flat_map(|it| self.services_of(it)).take(FEW).any(has_both)
             || name.contains("metrics") && is_of_store()

@@ -106,7 +106,7 @@ impl Process<'_> {
             || self.may_be_function()
             || self.cuts_requests()
             || self.runs_package_script()
-            || self.is_beside_daemon()
+            || self.is_beside_detached_worker()
             // SIGTERM makes Resque kill its job. Source: its `README.md`, "Signals".
             || self.entry.command.iter().any(|word| word == "resque:work")
             // As process 1 it starts itself again by the word that it was called with, and looks for that in no `PATH`.

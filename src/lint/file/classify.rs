@@ -202,7 +202,7 @@ fn has_key(document: &str, key: &str) -> bool {
 
 /// `@NAME@`, `%NAME%`, `{NAME}`, `<WRITE A NAME>`, and `APP_IMAGE` or `$APP_LABELS` where a key would be, perhaps with a
 /// default behind it: `APP_IMAGE|-image: app:1-|`; and values that YAML refuses for their marks: `:env:`, `%s`, `%(env)s`,
-/// `@name@`, Bazel's `{@//app:push}`. A line that is all `${...}`, `$(...)` or `__name__` stands for a block.
+/// `@name@`, Bazel's `{@//app:push}`. A line that is all `${...}` or `__name__` stands for a block.
 fn has_placeholder(line: &str) -> bool {
     let upper = |text: &str| {
         text.len() > 2
@@ -221,7 +221,6 @@ fn has_placeholder(line: &str) -> bool {
     let is_alone = variable.is_some_and(upper)
         || name.contains('_') && upper(&name.replace('-', "_"))
         || is_in(item, "${", "}")
-        || is_in(item, "$(", ")")
         || is_in(item, "@", "@")
         || is_in(item, "__", "__");
     let value = item.split_once(": ").map_or("", |(_, value)| value.trim());
@@ -284,7 +283,6 @@ mod tests {
             "replicas: %d\n",
             "values: [${zones}]\n",
             "a: b\n__MORE__\n",
-            "env:\n$(variables)\n",
             "a: b\n${indent(6, more)}\n",
             "a: b\n  %{ if spot }\n",
             "a: b\n[[- if .More ]]\n",
@@ -308,6 +306,7 @@ mod tests {
             "a: b: c:\n",
             "role: arn:aws:\n",
             "schedule: @daily\n",
+            "args:\n- $(POD_NAME)\n b: c\n",
         ] {
             assert!(!is_template(broken), "{broken}");
         }

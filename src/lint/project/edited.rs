@@ -16,22 +16,16 @@ const SHORTEST: usize = 4;
 pub(super) fn settle(diagnostics: &mut [Diagnostic], repositories: &Repositories, files: &[Option<&File>]) {
     let file_at = |place: Span| files.get(place.source.0 as usize).copied().flatten();
     for diagnostic in diagnostics.iter_mut().filter(|it| it.severity > Severity::Info && !it.is_live) {
-        let Finding { span, message, related, help, .. } = &diagnostic.finding;
+        let Finding { span, message, related, .. } = &diagnostic.finding;
         let Some(file @ File { source, .. }) = file_at(*span) else { continue };
         let by_word = |fault: &str| replacer_of(fault, *span, source, repositories);
-        let by_value = |counts: &dyn Fn(&str) -> bool| {
-            let word = word_at(*span, source).filter(|word| counts(word))?;
-            replacer(source, repositories, |(old, _)| old == word)
-        };
         let reason = match diagnostic.rule.id {
             "single-replica" => scaler_of(*span, file, repositories),
             "missing-prestop-delay" if message.starts_with("`sleep` refuses") => by_word(message),
-            // What is replaced in the right name as well leaves the two apart.
-            "autoscaler-target-missing" | "service-selects-nothing" => {
-                by_value(&|word| !help.as_ref().is_some_and(|help| help.contains(word)))
-            }
             _ if diagnostic.severity != Severity::Error => None,
-            "pdb-rejected" | "probe-port-name-unknown" | "update-strategy-rejected" => by_value(&|_| true),
+            "pdb-rejected" | "probe-port-name-unknown" | "update-strategy-rejected" => {
+                word_at(*span, source).and_then(|word| replacer(source, repositories, |(old, _)| old == word))
+            }
             // A refusal may stand at the name of an object, whatever it is about.
             "object-rejected" => {
                 message.split_once(": ").and_then(|it| by_word(it.1)).or_else(|| patcher_of(source, repositories))
@@ -65,11 +59,10 @@ fn replacer_of(fault: &str, place: Span, source: &Source, repositories: &Reposit
     replacer(source, repositories, is_it)
 }
 
-/// The value at a place, or the `name` in the block there, if that is a word.
+/// The value at a place, if that is a word.
 fn word_at(place: Span, source: &Source) -> Option<&str> {
     let written = source.text.get(place.start as usize..place.end as usize)?;
-    let rest = written.split_once(" name: ").or_else(|| written.split_once(": ")).map_or(written, |(_, rest)| rest);
-    let word = rest.split([',', '}', '\n']).next()?.trim().trim_matches(['"', '\'']);
+    let word = written.split_once(": ").map_or(written, |(_, value)| value).trim_matches(['"', '\'']);
     Some(word).filter(|it| it.len() >= SHORTEST && it.starts_with(char::is_alphabetic))
 }
 
@@ -97,13 +90,19 @@ fn scaler_of(place: Span, file: &File, repositories: &Repositories) -> Option<St
     let (name, Body::Workload(workload)) = (object.name(), &object.body) else { return None };
     let is_several = |pods: &str| pods.parse::<u32>().is_ok_and(|pods| pods > 1);
     let raises = |(old, new): (&str, &str)| {
-        old == "replicas: 1" && new.strip_prefix("replicas: ").is_some_and(|it| is_several(it) || it.starts_with('$'))
+        old == "replicas: 1"
+            && new
+                .strip_prefix("replicas: ")
+                .is_some_and(|it| is_several(it) || it.starts_with('$') && !it.contains(":-1}"))
     };
     let is_it = |command: &str| {
         let has_several = |key: &str| {
             command.split([' ', '=', '"', '\'']).skip_while(|word| *word != key).nth(1).is_some_and(is_several)
         };
-        let names_it = |verb| words(head_behind(verb, command)).any(|word| word == name);
+        let told = command.split([' ', '=']).skip_while(|word| !["-n", "--namespace"].contains(word)).nth(1);
+        let is_elsewhere =
+            told.zip(object.namespace()).is_some_and(|(told, own)| !told.contains('$') && !told.contains(own));
+        let names_it = |verb| !is_elsewhere && words(head_behind(verb, command)).any(|word| word == name);
         names_it(" autoscale ") && has_several("--min")
             || workload.replicas.is_absent() && names_it(" scale ") && has_several("--replicas")
             || command.contains(" edit set replicas ") && has_several(name)

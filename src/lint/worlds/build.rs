@@ -181,7 +181,7 @@ impl Worlds {
         all.sort_by(|a, b| a.folder.cmp(&b.folder));
         let Self { fates, far, recipes, roots, orders, meant, appliers, by_flux, is_flux_open, is_part, .. } = self;
         let known = Self { fates, far, recipes, roots, is_part, orders, meant, appliers, by_flux, ..Self::default() };
-        Self { all, charts, hasher, is_flux_open, ..known }.sum_up(files, &kustomizations, calls, worked_on, join)
+        Self { all, charts, is_flux_open, hasher, ..known }.sum_up(files, &kustomizations, calls, worked_on, join)
     }
 
     /// Works out who applies what. Answers with the folders to build, and with what is changed in some of them on the way.
