@@ -68,7 +68,7 @@ fn report(cluster: &Cluster, workload: WorkloadRef<'_>, pods: i64, held: HeldCla
     let may_wait = || !cluster.avoids_itself(workload) && !cluster.is_of_production(workload.object);
     if held.by_pod {
         finding.severity(Severity::Error)
-    } else if doubt.is_some() || pods == 1 && wants_no_gap() && may_wait() {
+    } else if doubt.is_some() || cluster.only_waits(workload) || pods == 1 && wants_no_gap() && may_wait() {
         finding.severity(Severity::Info)
     } else {
         finding

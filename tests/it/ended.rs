@@ -217,6 +217,26 @@ fn a_file_that_was_refused_for_years_is_applied_by_nobody() {
 }
 
 #[test]
+fn a_file_that_its_kustomization_has_left_out_for_years_is_not_in_use() {
+    for (days, guide, severity) in
+        [(1300, "A shop.", "info"), (900, "A shop.", "error"), (1300, "kubectl apply -f deploy/budget.yaml", "error")]
+    {
+        let folder = tempfile::tempdir().unwrap();
+        let here = folder.path();
+        git(here, &["init", "--quiet"]);
+        fs::create_dir(here.join("deploy")).unwrap();
+        fs::write(here.join("README.md"), guide).unwrap();
+        fs::write(here.join("deploy/budget.yaml"), BUDGET).unwrap();
+        fs::write(here.join("deploy/kustomization.yaml"), "resources: [space.yaml]\n").unwrap();
+        let space = "apiVersion: v1\nkind: Namespace\nmetadata: {name: shop}\n";
+        work_on(here, "deploy/space.yaml", space, &[days, 600, 300, 100, 5]);
+        let said = lameduck(here, &["--output-format=concise"]).output().unwrap().stdout;
+        let said = String::from_utf8(said).unwrap();
+        assert!(said.contains(&format!(": {severity}[pdb-blocks-eviction]")), "{days} {guide}\n{said}");
+    }
+}
+
+#[test]
 fn the_usual_report_says_why_there_are_only_infos() {
     let folder = committed(Some("2021-05-03"));
     let output = lameduck(folder.path(), &[]).output().unwrap();

@@ -163,8 +163,10 @@ impl Cluster<'_> {
                 like.next().filter(|_| like.next().is_none())
             });
         // What is not built here may bring the target, unless that is this workload by a slip.
-        let is_sure =
-            |it: &&WorkloadRef<'c>| !self.is_open || it.object.name() == name || resembles(it.object.name(), name);
+        let is_sure = |workload: &&WorkloadRef<'c>| {
+            let its = workload.object.name();
+            !self.is_open || its == name || resembles(its, name) || is_slip_for(autoscaler.object, name, its)
+        };
         Some(MissedTarget::Name(target, *meant.filter(is_sure)?))
     }
 

@@ -31,6 +31,12 @@ pub(super) fn generate<'s>(
             }
             _ => {
                 state.open(place, format!("the plugin `{}`", wanted.kind()));
+                let kind = wanted.kind().to_ascii_lowercase();
+                state
+                    .open
+                    .last_mut()
+                    .into_iter()
+                    .for_each(|it| it.is_inert = kind.contains("sops") || kind.contains("secret"));
                 continue;
             }
         };

@@ -12,7 +12,7 @@ use crate::cluster::Repositories;
 use crate::config::Date;
 use crate::finding::Severity;
 use crate::lint::File;
-use crate::lint::worlds::Worlds;
+use crate::lint::worlds::{Fate, Worlds};
 use crate::model::served;
 use crate::report::Diagnostic;
 use crate::rule;
@@ -22,8 +22,8 @@ use crate::source::{Source, SourceId, Sources, folder_of};
 pub struct Question<'q> {
     /// The files, by their locations.
     pub files: BTreeMap<&'q str, SourceId>,
-    /// Those of them that are refused as they are written. Whoever applied one would have mended it, so each counts by
-    /// itself.
+    /// Those of them that are refused as they are written, or that the kustomization beside them leaves out. Whoever applied
+    /// one would have mended or named it, so each counts by itself.
     pub refused: BTreeSet<&'q str>,
     /// Those that run in a project that is in use, however seldom they change: what Flux or Argo CD is told to apply, and
     /// databases, which are written once.
@@ -147,6 +147,8 @@ pub(super) fn settle(
         it.severity == Severity::Error
             && it.rule.group == rule::Group::Input
             && !worlds.is_some_and(|worlds| worlds.is_input(it.finding.span.source))
+            || worlds.is_some_and(|worlds| worlds.fate(it.finding.span.source) == Some(Fate::Forgotten))
+                && !repositories.is_some_and(|all| all.is_applied(location(it)))
     };
     let is_delivered = |it: &Diagnostic| {
         let mut folders = appliers(it.finding.span.source).into_iter().chain([folder_of(location(it))]);

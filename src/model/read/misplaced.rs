@@ -197,6 +197,10 @@ fn refused(kind: WorkloadKind, setting: Node<'_>, belongs: &str) -> (Vec<String>
             }
             (WorkloadKind::StatefulSet, "maxSurge")
             | (WorkloadKind::Deployment | WorkloadKind::DaemonSet, "partition") => refused.push(entry.key.to_owned()),
+            // Only a DeploymentConfig has these.
+            (_, "intervalSeconds" | "post" | "pre" | "timeoutSeconds" | "updatePeriodSeconds") => {
+                refused.push(entry.key.to_owned());
+            }
             // It adds a pod or takes one, and by default it takes one.
             (WorkloadKind::DaemonSet, "maxSurge")
                 if is_above_zero(entry.value) && unavailable.is_none_or(is_above_zero) =>
