@@ -72,16 +72,19 @@ impl Cluster<'_> {
 
 /// `variables` are those of `ENV` that nothing in the manifest may set anew.
 fn sum_up(place: Span, lines: &[(String, bool)], variables: &[(String, String)], is_init: bool) -> Unwritten {
-    let certain = || lines.iter().filter(|(_, is_conditional)| !is_conditional).map(|(line, _)| line.as_str());
+    let mut certain = lines.iter().filter(|(_, is_conditional)| !is_conditional).map(|(line, _)| line.as_str());
     let set = || variables.iter().find_map(|(name, value)| sign_in_variable(name, value));
-    let by_settings = variables.iter().map(|(name, value)| by_setting(name, Some(value)));
+    let by_settings = variables.iter().filter_map(|(name, value)| by_setting(name, Some(value)));
+    let changes: Vec<(Change, bool)> =
+        lines.iter().filter_map(|(line, is_conditional)| Some((by_command(line)?, *is_conditional))).collect();
+    let by_commands = changes.iter().filter(|(_, is_conditional)| !is_conditional).map(|(change, _)| *change);
     Unwritten {
         place,
-        sign_of_one: certain().find_map(sign_in_command).or_else(set).filter(|_| !is_init),
+        sign_of_one: certain.find_map(sign_in_command).or_else(set).filter(|_| !is_init),
         // That of GeoIP is only read.
         has_own_database: !is_init && variables.iter().any(|(name, it)| is_embedded(it) && !name.contains("GEO")),
-        change: certain().map(by_command).chain(by_settings).max().flatten(),
-        may_migrate: lines.iter().any(|(line, _)| by_command(line).is_some()),
+        change: by_commands.chain(by_settings).max(),
+        may_migrate: !changes.is_empty(),
     }
 }
 
