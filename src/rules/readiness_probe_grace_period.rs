@@ -4,10 +4,15 @@ use crate::repair::Repair;
 
 const FIELD: &str = "terminationGracePeriodSeconds";
 
+/// From this many seconds on, somebody has chosen the time for long work.
+const LONG: i64 = 120;
+
 pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
     for container in cluster.all_containers_and_sidecars() {
         let Some(probe) = &container.readiness else { continue };
         let Some(place) = probe.grace_period.place() else { continue };
+        let grace = cluster.grace_of(container.workload).map_or(0, |grace| grace.seconds);
+        let is_for_pod = probe.grace_period.known().is_some_and(|seconds| *seconds >= LONG && *seconds > grace);
         out.push(
             Finding::at(
                 place,
@@ -18,12 +23,14 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
                 ),
             )
             .label("not allowed in a readinessProbe")
-            .help(if cluster.has_hook(container) {
+            .help(if is_for_pod {
+                "move the line to the pod's spec, if the program needs that long to stop; else remove it"
+            } else if cluster.has_hook(container) {
                 "remove the line; in the livenessProbe or the pod's spec it has to leave time for the preStop hook"
             } else {
                 "remove the line, or move it to the livenessProbe or the pod's spec"
             })
-            .repair(Repair::safe(format!("remove `{FIELD}`")).remove(probe.block.span, &[FIELD]))
+            .repair(Repair::safe(format!("remove `{FIELD}`")).risky_if(is_for_pod).remove(probe.block.span, &[FIELD]))
             .about(container.subject()),
         );
     }

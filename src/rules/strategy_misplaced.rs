@@ -7,7 +7,6 @@ use crate::words::count;
 pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
     for workload in cluster.workloads() {
         for setting in &workload.misplaced {
-            let (_, name) = setting.path.rsplit_once('.').unwrap_or(("", &setting.path));
             let alike = cluster.idle_for(workload, setting).filter(|_| !setting.taken);
             let holds = if setting.taken {
                 format!("`{}` holds instead", setting.belongs)
@@ -25,24 +24,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
             };
             let finding = Finding::at(setting.place(), format!("{} {lacks}: {DROPPED}, and {holds}", workload.title()))
                 .label("has no effect")
-                .help(if setting.taken {
-                    format!("remove `{name}`; `{}` is set as well", setting.belongs)
-                } else if name == "rollingUpdate" && cluster.strategy_of(workload) == StrategyKind::Recreate {
-                    "remove it: `type: Recreate` allows no `rollingUpdate`".to_owned()
-                } else if setting.refused.is_empty() && is_needed(cluster, workload, setting) {
-                    format!("move it to `{}`: its old pod may have to stop before a new one starts", setting.belongs)
-                } else if setting.refused.is_empty() && may_harm(cluster, workload, setting) {
-                    format!(
-                        "remove it; or move it to `{}`, where it may bring a gap or let an update wait",
-                        setting.belongs
-                    )
-                } else if setting.refused.is_empty() {
-                    format!("move it to `{}`", setting.belongs)
-                } else if setting.has_rest {
-                    format!("move the rest of it to `{}`", setting.belongs)
-                } else {
-                    format!("remove `{}`", setting.path)
-                })
+                .help(help(cluster, workload, setting) + successor(setting))
                 .repair(repair(cluster, workload, setting));
             // What is wrong with the defaults stays wrong, so that the rules about it have to be heard.
             let is_idle = setting.is_idle || alike.is_some();
@@ -51,17 +33,70 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
     }
 }
 
+fn help(cluster: &Cluster, workload: WorkloadRef<'_>, setting: &Misplaced) -> String {
+    let Misplaced { path, belongs, .. } = setting;
+    let name = path.rsplit('.').next().unwrap_or(path);
+    if says_more_than_its_twin(workload, setting) {
+        format!("let it take the place of `{belongs}`, which only has the defaults; or remove it")
+    } else if setting.taken {
+        format!("remove `{name}`; `{belongs}` is set as well")
+    } else if belongs.contains(".rollingUpdate") && cluster.strategy_of(workload) == StrategyKind::Recreate {
+        "remove it: `type: Recreate` allows no `rollingUpdate`".to_owned()
+    } else if setting.refused.is_empty() && is_needed(cluster, workload, setting) {
+        format!("move it to `{belongs}`: its old pod may have to stop before a new one starts")
+    } else if setting.refused.is_empty() && may_harm(cluster, workload, setting) {
+        format!("remove it; or move it to `{belongs}`, where it may bring a gap or let an update wait")
+    } else if setting.refused.is_empty() {
+        format!("move it to `{belongs}`")
+    } else if setting.has_rest {
+        format!("move the rest of it to `{belongs}`")
+    } else if is_needed(cluster, workload, setting) {
+        format!(
+            "write `type: Recreate` in `{belongs}` in its place: its old pod may have to stop before a new one starts"
+        )
+    } else {
+        format!("remove `{path}`")
+    }
+}
+
+/// What does the work of a DeploymentConfig's setting in a Deployment.
+fn successor(setting: &Misplaced) -> &'static str {
+    let has = |key: &str| setting.refused.iter().any(|it| it == key);
+    if has("pre") || has("post") {
+        "; its hook has to become a Job or an init container"
+    } else if has("timeoutSeconds") {
+        "; `timeoutSeconds` is `spec.progressDeadlineSeconds` here"
+    } else {
+        ""
+    }
+}
+
+/// Whether the strategy in the right place says nothing, as `kubectl create` prints it, and this one does.
+fn says_more_than_its_twin(workload: WorkloadRef<'_>, setting: &Misplaced) -> bool {
+    let strategy = &workload.strategy;
+    let is_empty = strategy.rolling.is_none()
+        && (strategy.kind.is_absent() || strategy.kind.known().is_some_and(|kind| kind == "RollingUpdate"));
+    let asks = setting.is_drastic || setting.amounts.iter().flatten().any(Option::is_some);
+    setting.taken && setting.belongs.ends_with("trategy") && setting.refused.is_empty() && is_empty && asks
+}
+
 /// What has no effect today has it tomorrow, as its author meant it. Of two settings one was meant, and which is a guess.
 fn repair(cluster: &Cluster, workload: WorkloadRef<'_>, setting: &Misplaced) -> Option<Repair> {
     let spec = workload.spec.as_ref()?.span;
     let from: Vec<&str> = setting.path.strip_prefix("spec.")?.split('.').collect();
     let to: Vec<&str> = setting.belongs.strip_prefix("spec.")?.split('.').collect();
+    if says_more_than_its_twin(workload, setting) || !successor(setting).is_empty() {
+        return None;
+    }
     if setting.taken {
         return Some(Repair::risky(format!("remove `{}`", setting.path)).remove(spec, &from));
     }
     if !setting.refused.is_empty() {
-        let nothing_else = !setting.has_rest;
+        let nothing_else = !setting.has_rest && !is_needed(cluster, workload, setting);
         return nothing_else.then(|| Repair::safe(format!("remove `{}`", setting.path)).remove(spec, &from));
+    }
+    if setting.belongs.contains(".rollingUpdate") && cluster.strategy_of(workload) == StrategyKind::Recreate {
+        return None;
     }
     let repair = Repair::safe(format!("move it to `{}`", setting.belongs));
     let repair = repair.risky_if(cluster.stops_more_with(workload, setting));

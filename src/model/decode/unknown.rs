@@ -56,6 +56,15 @@ impl Reader {
                 Some(Advice::Move(_, (home, "selector"))) if home.knows("manualSelector") => {
                     Advice::Remove("each Job gets one of its own")
                 }
+                Some(Advice::Move(_, (_, "volumes"))) if mapping.knows("image") && has_mounts(entry.value) => {
+                    Advice::Replace("write `volumeMounts`: its items say where a volume is mounted")
+                }
+                Some(Advice::Write("containerPort")) if at.node.get("targetPort").is_some() => {
+                    Advice::Replace("write `containerPort` with the number of `targetPort`, in place of both")
+                }
+                Some(Advice::Write("httpGet")) if entry.key.starts_with("https") => {
+                    Advice::Replace("write `httpGet`, and in it `scheme: HTTPS`")
+                }
                 Some(Advice::Move(_, (_, "sysctls"))) => Advice::Replace(
                     "move it to `securityContext` of the pod, if the kubelet allows these: else the pod does not start",
                 ),
@@ -168,6 +177,10 @@ impl Reader {
         self.add(Problem { kind: ProblemKind::WrongType, span, message, help, related, repair: None });
         true
     }
+}
+
+fn has_mounts(list: Node<'_>) -> bool {
+    list.items().any(|item| item.get("mountPath").is_some())
 }
 
 /// Whether a key is only empty because it is indented as far as its own fields.

@@ -141,7 +141,9 @@ pub(super) fn string(at: At<'_>) -> Wording {
 /// What to do with a text that YAML reads as a collection: `- echo at: noon`, `value: ["a", "b"]`.
 fn as_text(at: At<'_>) -> &'static str {
     let has_only_colon = at.node.entries().len() == 1 && at.node.get("name").is_none();
+    let names_source = || at.node.entries().any(|it| it.key.ends_with("KeyRef") || it.key.ends_with("ieldRef"));
     match at.node.style() {
+        _ if at.name == "value" && names_source() => "write `valueFrom` in place of `value`",
         Style::Block if at.item && has_only_colon => {
             "put the whole item in quotes: a colon before a blank, or at the end of the line, makes a mapping of it"
         }
@@ -169,6 +171,9 @@ pub(super) fn collection(at: At<'_>, due: &str) -> Wording {
         ("a mapping", "image", yaml::Value::Str(_)) => Wording::only(
             "write `image: {reference: …}`; if it is a container, move this item from `volumes` to `containers`",
         ),
+        ("a mapping", "strategy" | "updateStrategy", yaml::Value::Str(text)) if is_simple(text) => {
+            Wording::only(format!("write `type: {text}` under it"))
+        }
         // That of a Service behind an Ingress; every other port is a number or a name by itself.
         ("a mapping", "port", yaml::Value::Int(number)) => {
             Wording::of(at, &format!("{{number: {number}}}"), Value::map([("number", number.into())]))

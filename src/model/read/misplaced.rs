@@ -181,7 +181,8 @@ fn refused(kind: WorkloadKind, setting: Node<'_>, belongs: &str) -> (Vec<String>
         _ => return (Vec::new(), true),
     };
     let mut refused = Vec::new();
-    let mut has_rest = false;
+    let is_other = |entry: Entry<'_>| !["rollingUpdate", "type"].contains(&entry.key);
+    let mut has_rest = strategy.is_some_and(|strategy| strategy.entries().any(is_other));
     let of_others = if kind == WorkloadKind::Deployment { "OnDelete" } else { "Recreate" };
     match strategy.and_then(|strategy| below(strategy, "type")).map(Node::value) {
         Some(Value::Str(word)) if word == of_others => refused.push(format!("type: {word}")),
