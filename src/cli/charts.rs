@@ -30,7 +30,7 @@ use self::cache::Cache;
 use self::given::Given;
 use self::layout::Layout;
 pub(super) use self::layout::Recipe;
-pub(super) use self::outside::are_values_for;
+pub(super) use self::outside::{are_values_for, has_keys_of};
 use self::run::Run;
 pub(super) use self::texts::Texts;
 use super::discover::{Found, Input};

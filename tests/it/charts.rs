@@ -475,7 +475,6 @@ fn a_chart_in_another_one_counts_as_that_one_has_it() {
     write("web/values.yaml", "lifecycle: {}\n");
     assert_eq!(severities(&project, "missing-prestop-delay"), ["warning"]);
     std::fs::create_dir(project.path().join("all")).unwrap();
-    write("lameduck.yaml", "");
     let web = "{name: web, version: 1.0.0, repository: 'file://../web'}";
     write("all/Chart.yaml", &format!("apiVersion: v2\nname: all\nversion: 1.0.0\ndependencies: [{web}]\n"));
     write("all/values.yaml", "web: {lifecycle: {preStop: {sleep: {seconds: 10}}}}\n");
@@ -954,6 +953,7 @@ fn no_fix_breaks_values_that_another_program_gives() {
     write("web_test.yaml", "chart: web\ntests:\n  - set: {lifecycle: {}}\n    asserts: []\n");
     let by_file = "resource \"helm_release\" \"b\" {\n  chart = \"./charts/web\"\n  \
                    values = [templatefile(\"${path.module}/eu.tftpl\", {})]\n  lifecycle {\n  }\n}\n";
+    write("ship.sh", "helm upgrade shop ./charts/web -f .github/eu.yaml -f eu.json -f envs/eu.yaml\n");
     write("eu.tf", by_file);
     write("us.tf", &by_file.replace("eu.tftpl", "us.json"));
     write("us.json", "{}");
@@ -971,6 +971,11 @@ fn no_fix_breaks_values_that_another_program_gives() {
         ("up.sh", "helm upgrade --install --kubeconfig ~/.kube/prod shop web --set KEY.exec=x\n"),
         ("skaffold.yaml", "releases:\n  - chartPath: charts/web\n    setValues: {KEY: 5}\n"),
         ("charts/web/fleet.yaml", "helm: {values: {KEY: {}}}\n"),
+        ("Tiltfile", "k8s_yaml(helm('charts/web', set=['KEY.exec=x']))\n"),
+        ("devspace.yaml", "deployments: {web: {helm: {values: {KEY: {}}}}}\n"),
+        (".github/eu.yaml", "KEY: {}\n"),
+        ("eu.json", "{\"KEY\": {}}\n"),
+        ("envs/eu.yaml", "region: eu\nzone: a\nKEY: {}\n"),
         ("release.yaml", &of_registry),
         ("eu.tftpl", "KEY: {}\n"),
         (
@@ -985,6 +990,19 @@ fn no_fix_breaks_values_that_another_program_gives() {
         assert_eq!(diff(project.path(), "missing-prestop-delay"), "", "{file}");
         write(file, &text.replace("KEY", "image"));
         assert!(diff(project.path(), "missing-prestop-delay").contains("seconds: 10"), "{file}");
+    }
+}
+
+#[test]
+fn no_fix_breaks_values_whose_keys_only_a_template_has() {
+    let Some((project, write)) = begin_chart("web") else { return };
+    write(".git/HEAD", "");
+    let grace = "spec:\n      terminationGracePeriodSeconds: {{ .Values.grace | default 30 }}\n      containers:";
+    write("web/templates/web.yaml", &web_with(HOOK).replace("spec:\n      containers:", grace));
+    write("web/values.yaml", "lifecycle: {}\n");
+    for (seconds, is_fixed) in [(60, true), (5, false)] {
+        write("envs/dev.yaml", &format!("grace: {seconds}\n"));
+        assert_eq!(diff(project.path(), "missing-prestop-delay").contains("seconds: 10"), is_fixed, "{seconds}");
     }
 }
 

@@ -49,7 +49,7 @@ pub(super) struct Layout {
     chart: String,
     /// What it depends on, as values name it, with the place in `Chart.yaml` that asks for it.
     pub(super) dependencies: Vec<(String, Span)>,
-    /// A link in it that leads out of the project. Helm would follow it.
+    /// A link in it that leads out of the project, or a dependency out there. Helm would follow it.
     pub(super) stray: Option<PathBuf>,
     /// Whether the run is about files in it.
     pub(super) is_asked: bool,
@@ -132,10 +132,13 @@ impl Layout {
             layout.attached = files_below(&folder.join("files"), DEEPEST);
             layout.leave_out_ignored();
             layout.attached.retain(|file| crate::cli::discover::is_named_like_a_manifest(file));
-            let project = crate::cli::paths::context_of(folder).unwrap_or_else(|| folder.to_owned());
+            let context = crate::cli::paths::context_of(folder);
+            // An archive has no repository around its charts.
+            let is_sibling = |other: &Path| context.is_none() && other.parent() == folder.parent();
+            let project = context.as_deref().unwrap_or(folder);
             let beside = layout.beside.iter().map(|(_, folder)| folder.as_path());
-            let beside = beside.filter(|folder| !folder.starts_with(&project));
-            let stray = layout.files().filter(|file| leads_out(file, folder, &project)).chain(beside).next();
+            let beside = beside.filter(|folder| !folder.starts_with(project) && !is_sibling(folder));
+            let stray = layout.files().filter(|file| leads_out(file, folder, project)).chain(beside).next();
             layout.stray = stray.map(Path::to_owned);
         }
         Some(layout)

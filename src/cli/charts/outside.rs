@@ -8,6 +8,7 @@ use super::layers::is_stage;
 use super::layout::Layout;
 use crate::cli::origins::CHART;
 use crate::cli::paths::{in_common, name_of};
+use crate::compose::helm::values_in;
 use crate::model::may_meet_a_fix;
 
 /// With how many of them a chart is rendered that have no word of what fixes depend on: the nearest ones.
@@ -47,12 +48,15 @@ impl<'p> Outside<'p> {
         }
     }
 
-    /// Those that may be for a chart: it has most of their keys, and they are not called after another one alone.
+    /// Those that may be for a chart: it has or reads most of their keys, and they are not called after another one alone.
     pub(super) fn of(&self, layout: &Layout, texts: &Texts) -> Vec<PathBuf> {
         let chart = &layout.folder;
         let inner = layout.below.iter().flatten().chain(layout.dependencies.iter().map(|(alias, _)| alias));
         let mut own = top_keys(&texts.read(&chart.join("values.yaml")).unwrap_or_default());
         own.extend(inner.clone().cloned());
+        for template in layout.templates.iter().filter_map(|file| texts.read(file).ok()) {
+            own.extend(values_in(&template).filter_map(|key| key.split('.').nth(2)).map(str::to_owned));
+        }
         let names: BTreeSet<String> = inner.chain([&name_of(chart)]).map(|name| words(name)).collect();
         let is_for_other = |file: &Path| {
             let way: Vec<String> =
@@ -75,10 +79,14 @@ impl<'p> Outside<'p> {
 /// Whether a file is called as values are, after nothing but the chart in a folder, and that has most of its keys.
 pub(in crate::cli) fn are_values_for(file: &Path, text: &str, chart: &Path) -> bool {
     let name = words(&name_of(file));
-    let own = || top_keys(&std::fs::read_to_string(chart.join("values.yaml")).unwrap_or_default());
     is_called_values(file)
         && (!name.contains(" values ") || is_called(&name, " values ") || name.contains(&words(&name_of(chart))))
-        && has_most(&own(), &top_keys(text))
+        && has_keys_of(text, chart)
+}
+
+/// Whether the values of the chart in a folder have most keys of a text.
+pub(in crate::cli) fn has_keys_of(text: &str, chart: &Path) -> bool {
+    has_most(&top_keys(&std::fs::read_to_string(chart.join("values.yaml")).unwrap_or_default()), &top_keys(text))
 }
 
 /// Any chart takes `global`.

@@ -72,8 +72,11 @@ impl Run<'_> {
         let by_token = |file: &PathBuf| helm::counts_by_token(&self.texts.read(file).ok()?);
         let is_uncounted = is_uncounted || self.given.files.iter().rev().chain([&own]).find_map(by_token) == Some(true);
         if let Some(stray) = &self.layout.stray {
-            let link = stray.strip_prefix(&self.layout.folder).unwrap_or(stray).display();
-            return self.open(&name, None, format!("its files in the project: the link `{link}` leads out of it"));
+            let reason = match stray.strip_prefix(&self.layout.folder) {
+                Ok(link) => format!("the link `{}` leads out of it", link.display()),
+                Err(_) => format!("`{}` is outside of it", stray.display()),
+            };
+            return self.open(&name, None, format!("its files in the project: {reason}"));
         }
         let files = self.files();
         let kept = self.cache.map(|cache| (cache, self.key(&name, &files)));

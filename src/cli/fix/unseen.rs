@@ -12,7 +12,9 @@ use std::path::{Path, PathBuf};
 
 use ignore::WalkBuilder;
 
-use self::effect::{Effect, by_component, by_template, effects, is_unit_test, is_version, stray_hook, unread_patch};
+use self::effect::{
+    Effect, by_component, by_named_files, by_template, effects, is_unit_test, is_version, stray_hook, unread_patch,
+};
 use self::terraform::Terraform;
 use crate::cli::beside::read;
 use crate::cli::called::is_of_tasks;
@@ -140,6 +142,8 @@ fn changes_in(top: &Path, rendered: &BTreeSet<PathBuf>, known: &BTreeSet<&Path>)
         }
         if !is_rendered {
             changes.extend(by_template(&file, &text, &charts).into_iter().map(change));
+            let named = by_named_files(&path(&file), &text, top, &charts, |it| known.contains(it));
+            changes.extend(named.into_iter().map(change));
         }
         if file.extension().is_some_and(|ending| ending == "tf") {
             terraform.add(&file, &text);

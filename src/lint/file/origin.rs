@@ -51,7 +51,7 @@ pub(super) fn forbids_changes(text: &str) -> bool {
         ["cdk8s", "cue", "dhall", "jsonnet", "kustomize", "pkl"].contains(&ending) || writer.starts_with("charts/");
     is_itself && (is_script || is_source)
         || said.contains("generated")
-            && ["be overwritten", "do not edit", "do not modify", "do not update"]
+            && ["be overwritten", "do not edit", "do not manually edit", "do not modify", "do not update"]
                 .iter()
                 .any(|words| said.contains(words))
 }

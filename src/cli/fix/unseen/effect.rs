@@ -6,14 +6,15 @@ use std::path::Path;
 
 use crate::cli::beside::read;
 use crate::cli::called::is_of_tasks;
-use crate::cli::charts::are_values_for;
+use crate::cli::charts::{are_values_for, has_keys_of};
 use crate::cli::origins::CHART;
-use crate::cli::paths::name_of;
+use crate::cli::paths::{name_of, slashes};
 use crate::cluster::{Feature, is_kustomization, is_script, makes_budgets};
 use crate::compose::helm::Call;
 use crate::model::may_meet_a_fix;
 use crate::policy::Version;
 use crate::report::Diagnostic;
+use crate::source::folder_of;
 use crate::yaml::indentation;
 
 /// The keys by which programs are told which chart to install.
@@ -118,6 +119,28 @@ pub(super) fn by_template(file: &Path, text: &str, charts: &[&Path]) -> Vec<Effe
     fit.filter_map(|chart| by_values(Some(name_of(chart)), text)).collect()
 }
 
+/// What the files do that a script in a repository gives to some charts by `-f`, unless a fix is tried with them: for that the
+/// run has to have read them, and to take them for the chart's.
+pub(super) fn by_named_files(
+    script: &str,
+    text: &str,
+    top: &Path,
+    charts: &[&Path],
+    is_read: impl Fn(&Path) -> bool,
+) -> Vec<Effect> {
+    let lines = commands(if text.contains("helm") { text } else { "" });
+    let calls: Vec<Call> = lines.flat_map(|line| Call::all_in(&line)).filter(|call| call.installs).collect();
+    let mut effects = Vec::new();
+    for (call, chart) in calls.iter().flat_map(|call| charts.iter().map(move |chart| (call, chart))) {
+        let files = call.files_for(&slashes(chart.strip_prefix(top).unwrap_or(chart)), folder_of(script));
+        let untried = files.into_iter().flatten().flatten().map(|file| top.join(file)).filter_map(|file| {
+            read(&file).filter(|values| !is_read(&file) || !file.starts_with(chart) && !has_keys_of(values, chart))
+        });
+        effects.extend(untried.filter_map(|values| by_values(Some(name_of(chart)), &values)));
+    }
+    effects
+}
+
 fn kustomization_beside(file: &Path) -> Option<String> {
     ["kustomization.yaml", "kustomization.yml"].iter().find_map(|name| read(&file.with_file_name(name)))
 }
@@ -171,6 +194,9 @@ pub(super) fn effects(file: &Path, text: &str, is_rendered: bool) -> Vec<Effect>
     }
     if !may_meet_a_fix(text) && !has("eplica") {
         return effects;
+    }
+    if ["Tiltfile", "devspace.yaml"].contains(&name.as_str()) && has("helm") && may_meet_a_fix(text) {
+        return vec![Effect::AnyValues];
     }
     if has_unbuilt_patches(&name, text) && may_meet_a_fix(text) {
         return vec![Effect::Patch(words(text).map(str::to_owned).collect())];
