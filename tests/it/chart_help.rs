@@ -672,6 +672,32 @@ fn other_values_are_not_left_with_both_amounts() {
 }
 
 #[test]
+fn a_new_hook_names_the_values_that_it_does_not_suit() {
+    let Some((chart, write)) = begin_chart("web") else { return };
+    write(".git/HEAD", "");
+    write("web/templates/web.yaml", &web_with("lifecycle: {{- toYaml .Values.lifecycle | nindent 10 }}"));
+    write("web/values.yaml", "lifecycle: {}\n");
+    write("web/values-eu.yaml", "lifecycle: {preStop: {exec: {command: [/leave]}}}\n");
+    write("web/values-us.yaml", "terminationGracePeriodSeconds: 5\n");
+    advises(&chart, "missing-prestop-delay", "values-eu.yaml` may, then need `sleep: null`");
+    advises(&chart, "missing-prestop-delay", "values-us.yaml`, has to grow with it");
+}
+
+#[test]
+fn a_block_that_values_inherit_is_taken_away_by_null() {
+    let Some((chart, write)) = begin_chart("web") else { return };
+    let pod = "spec:\n      volumes: [{name: data, persistentVolumeClaim: {claimName: data}}]\n      containers:";
+    let web = web_with("volumeMounts: [{name: data, mountPath: /data}]").replace("spec:\n      containers:", pod);
+    let strategy = "  strategy: {{- toYaml .Values.strategy | nindent 4 }}\n  template:";
+    write("web/templates/web.yaml", &web.replace("replicas: 3", "replicas: 1").replace("  template:", strategy));
+    let claim =
+        "apiVersion: v1\nkind: PersistentVolumeClaim\nmetadata: {name: data}\nspec: {accessModes: [ReadWriteOnce]}\n";
+    write("web/templates/claim.yaml", claim);
+    write("web/values.yaml", "strategy:\n  type: RollingUpdate\n  rollingUpdate: {maxUnavailable: 0}\n");
+    advises(&chart, "rwo-volume-blocks-surge", "`type: Recreate` and `rollingUpdate: null`");
+}
+
+#[test]
 fn an_amount_that_is_printed_empty_gets_no_second_one() {
     let Some((chart, write)) = begin_chart("web") else { return };
     write("web/templates/web.yaml", WEB);

@@ -268,3 +268,26 @@ fn an_overlay_for_tests_that_equals_production_costs_no_fix() {
     ]);
     assert!(run(&folder, &["--diff"]).1.contains("preStop"));
 }
+
+#[test]
+fn the_action_that_a_patch_has_is_the_one_to_take_away() {
+    let base = TILL.replace("sleep: {seconds: 10}", "tcpSocket: {port: 8080}");
+    let port = merge(
+        "Deployment",
+        "{template: {spec: {containers: [{name: till, lifecycle: {preStop: {tcpSocket: {port: 81}}}}]}}}",
+    );
+    let help = help_with("prestop-tcp-socket", &base, &port, "");
+    assert!(help.contains("`tcpSocket: null`") && !help.contains("`exec: null`"), "{help}");
+}
+
+#[test]
+fn a_block_of_the_base_is_not_removed_without_the_patch_that_needs_it() {
+    let base = TILL.replace("  replicas: 3\n", "  strategy: {type: Recreate, rollingUpdate: {maxSurge: 1}}\n");
+    let help = help_with(
+        "update-strategy-rejected",
+        &base,
+        &replace("Deployment", "/spec/strategy/rollingUpdate/maxSurge", "2"),
+        "",
+    );
+    assert!(help.contains("`prod/kustomization.yaml` writes to that block"), "{help}");
+}

@@ -12,7 +12,7 @@ use crate::lint::worlds::world::World;
 use crate::lint::{File, locate};
 use crate::model::{Body, Field, Object};
 use crate::repair::Repair;
-use crate::source::Span;
+use crate::source::{SourceId, Span};
 use crate::words::noted;
 
 impl Carrier<'_> {
@@ -70,13 +70,23 @@ impl Carrier<'_> {
         }
     }
 
-    /// Help that changes what a patch decides, though the finding stands in another file: a hook, or the grace period.
+    /// Help that changes what a patch decides, though the finding stands in another file: a hook, a strategy, or the grace period.
     fn with_other_layer(&self, help: &str, object: &Object, place: Span) -> Option<String> {
         let files = [place, object.span].map(|it| self.world.origin(it).source);
         let path_of = |id| Some(&self.project.file(id).filter(|_| !files.contains(&id))?.source.path);
         if help.contains(BY_SLEEP) {
             let patch = self.files(place).find_map(path_of)?;
-            return Some(noted(help, &format!("in `{patch}`, with `exec: null`")));
+            let hook = self.text().get(place.start as usize..place.end as usize)?;
+            let action =
+                ["tcpSocket", "httpGet"].into_iter().find(|it| hook.contains(&format!("{it}:"))).unwrap_or("exec");
+            return Some(noted(help, &format!("in `{patch}`, with `{action}: null`")));
+        }
+        if ["remove `rollingUpdate`", "remove the `rollingUpdate`"].iter().any(|it| help.contains(it)) {
+            let writes_to_it = |id: &SourceId| {
+                self.project.file(*id).and_then(File::whole_text).is_some_and(|it| it.contains("rollingUpdate"))
+            };
+            let patch = self.files(object.span).filter(writes_to_it).find_map(path_of)?;
+            return Some(format!("{help}; `{patch}` writes to that block: change that, too"));
         }
         let Body::Workload(workload) = &object.body else { return None };
         let grace = workload.template.as_ref()?.spec.grace_period.value_place()?;

@@ -176,6 +176,7 @@ impl Project<'_> {
                     || OTHER_EDITS.iter().any(|words| help.starts_with(words))
                     || ADDING.contains(&diagnostic.rule.id))
             {
+                let heir = ADDING.contains(&diagnostic.rule.id).then(|| on_top(users, &names)).flatten();
                 let names = lowest(users, &names);
                 let more = names.len().saturating_sub(NAMED);
                 let names: Vec<String> = names.iter().take(NAMED).map(|name| format!("`{name}`")).collect();
@@ -196,6 +197,7 @@ impl Project<'_> {
                     }
                     _ => note.extend(nulls.map(|nulls| format!(", with {nulls}"))),
                 }
+                note.extend(heir.map(|heir| format!("; `{heir}` builds on that, and may then have two")));
                 diagnostic.finding.help = Some(if help.is_empty() { note } else { noted(&help, &note) });
             }
             let changed = diagnostic.finding.repair.iter().flat_map(|repair| &repair.changes);
@@ -271,6 +273,14 @@ fn leaves_others_alone(rule: &Rule, place: Span, users: &[&World], names: &BTree
 fn are_all_on_top(users: &[&World], names: &BTreeSet<&str>) -> bool {
     let named = || users.iter().filter(|world| names.contains(world.rendering.name.as_str()));
     users.iter().all(|user| named().any(|below| below.rendering.inputs.is_subset(&user.rendering.inputs)))
+}
+
+/// One of some overlays that is not among the named ones, and begins with one of these.
+fn on_top<'w>(users: &[&'w World], names: &BTreeSet<&str>) -> Option<&'w str> {
+    let (named, others): (Vec<_>, Vec<_>) =
+        users.iter().map(|it| &it.rendering).partition(|it| names.contains(it.name.as_str()));
+    let upper = others.into_iter().find(|upper| named.iter().any(|below| below.inputs.is_subset(&upper.inputs)))?;
+    Some(&upper.name)
 }
 
 /// Those of some overlays that are not built upon another one of them, and so get no change from there.

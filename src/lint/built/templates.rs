@@ -4,7 +4,7 @@ use super::carry::Carrier;
 use super::help::only_one_below;
 use super::keys;
 use super::offers::{is_for_data, is_for_probe};
-use crate::cluster::{BY_SLEEP, FOR_MINIMUM, GRACE, NO_MINIMUM, values_of};
+use crate::cluster::{BY_SLEEP, DEFAULT_GRACE_PERIOD, FOR_MINIMUM, GRACE, NO_MINIMUM, values_of};
 use crate::compose::helm::is_for_environment;
 use crate::compose::helm::{self, values_in};
 use crate::compose::places::Piece;
@@ -127,6 +127,9 @@ impl Carrier<'_> {
             // Files of values are merged.
             "update-strategy-rejected" if is_block() => {
                 help.replacen("remove the `rollingUpdate` block", "write `rollingUpdate: null` in the values", 1)
+            }
+            _ if help.contains(" and remove `rollingUpdate`") && !template.contains("rollingUpdate") => {
+                super::in_layer(&help)
             }
             "object-rejected" if help == ONE_ACTION && is_block() => {
                 "keep one of them: files of values are merged, so a later one has to give the other action `null`"
@@ -276,6 +279,9 @@ impl Carrier<'_> {
                 "{help}; values with a `minAvailable` of their own, as in `{file}`, then need `maxUnavailable: null`"
             );
         }
+        if help.starts_with("add `lifecycle: {preStop: {sleep") && template.contains("lifecycle") {
+            return self.with_heir_of_hook(help);
+        }
         let has_no_surge = |text: &str| {
             values_of("maxSurge", text).any(|it| it == "0" || it == "0%")
                 && values_of("maxUnavailable", text).next().is_none()
@@ -288,9 +294,30 @@ impl Carrier<'_> {
         }
     }
 
+    /// The same for a new hook: the API server refuses it beside another one, and in a shorter grace period.
+    fn with_heir_of_hook(&self, help: String) -> String {
+        let files = self.world.rendering.templates.iter().filter_map(|id| self.project.file(*id));
+        let own = files
+            .filter(|it| it.source.location().ends_with("/values.yaml"))
+            .min_by_key(|it| it.source.location().len());
+        let heir = |has_it: &dyn Fn(&str) -> bool| self.heir_of(own?, has_it);
+        let has_hook = |text: &str| {
+            text.contains("preStop") && ["exec", "httpGet"].iter().any(|it| values_of(it, text).next().is_some())
+        };
+        let is_short =
+            |text: &str| values_of(GRACE, text).any(|it| it.parse().is_ok_and(|it: i64| it < DEFAULT_GRACE_PERIOD));
+        let hook = heir(&has_hook)
+            .map(|file| format!("; values that give it a hook of their own, as `{file}` may, then need `sleep: null`"));
+        let grace = heir(&is_short).map(|file| format!("; a short grace period, as in `{file}`, has to grow with it"));
+        [help].into_iter().chain(hook).chain(grace).collect()
+    }
+
     /// A file of values in a chart, or one that orders it, that has a certain text, where the chart's own values have set a place.
     fn heir(&self, place: Span, has_it: impl Fn(&str) -> bool) -> Option<&str> {
-        let own = self.project.file(self.remarks(place).find(|it| it.is_key())?.place.source)?;
+        self.heir_of(self.project.file(self.remarks(place).find(|it| it.is_key())?.place.source)?, has_it)
+    }
+
+    fn heir_of(&self, own: &File, has_it: impl Fn(&str) -> bool) -> Option<&str> {
         let (chart, (repositories, _)) =
             (own.source.location().strip_suffix("values.yaml")?, self.project.repositories.as_ref()?);
         let is_heir = |file: &&File| {
