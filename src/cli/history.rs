@@ -96,7 +96,7 @@ fn days_of<'q>(top: &Path, asked: &Asked<'q>, question: &Question<'q>) -> Option
     } else {
         let is_small = commit_behind(top, MOST_FOR_PARTS)?.is_empty();
         let manifests = paths(top, &asked.manifests);
-        let refused: Vec<_> = asked.files.iter().filter(|(file, _)| question.refused.contains(file)).collect();
+        let apart: Vec<_> = asked.files.iter().filter(|(file, _)| question.apart.contains(file)).collect();
         let past = LazyCell::new(|| Past::of(top, is_small));
         if let Some(day) = manifests.and_then(|paths| past.as_ref()?.last_of_draft(&paths, last_commit, question)) {
             asked.all_on(day)
@@ -107,12 +107,16 @@ fn days_of<'q>(top: &Path, asked: &Asked<'q>, question: &Question<'q>) -> Option
             } else {
                 untouched(top, &parts, question.ended)
             };
-            let files = if refused.is_empty() { None } else { past.as_ref()?.last_of_files(&refused, question.ended) };
+            let files = if apart.is_empty() { None } else { past.as_ref()?.last_of_files(&apart, question.ended) };
             parts.into_iter().chain(files).flatten().collect()
         }
     };
     let files = asked.files.iter().filter_map(|(file, path)| Some((*file, path.as_path(), *days.get(file)?)));
-    unchanged(top, files)
+    let is_at_work = last_commit >= question.settled;
+    unchanged(
+        top,
+        files.filter(|(file, _, day)| !(is_at_work && *day >= question.left && question.released.contains(file))),
+    )
 }
 
 /// The commits of a repository of which all are here.

@@ -250,14 +250,15 @@ fn the_usual_report_says_why_there_are_only_infos() {
 
 #[test]
 fn a_draft_that_its_documents_say_to_build_is_refused_as_ever() {
-    for (readme, severity) in [("A shop.\n", "info"), ("Run `kubectl apply -k deploy`.\n", "error")] {
+    let told = "Run `kubectl apply -k deploy`.\n";
+    for (readme, days, severity) in [("A shop.\n", 100, "info"), (told, 100, "error"), (told, 400, "info")] {
         let folder = tempfile::tempdir().unwrap();
         let here = folder.path();
         git(here, &["init", "--quiet"]);
         fs::create_dir(here.join("deploy")).unwrap();
         fs::write(here.join("README.md"), readme).unwrap();
         fs::write(here.join("deploy/kustomization.yaml"), "resources: [web.yaml]\n").unwrap();
-        commit(here, 100);
+        commit(here, days);
         let said = lameduck(here, &["--output-format=concise"]).output().unwrap().stdout;
         let said = String::from_utf8(said).unwrap();
         assert!(said.contains(&format!(": {severity}[kustomization-refused]")), "{readme}{said}");
@@ -331,6 +332,18 @@ fn a_readme_ends_a_project_only_once_nobody_commits() {
         assert!(!passes());
         fs::write(here.join("README.md"), "# Shop\n\nThis repository is archived.\n").unwrap();
         assert_eq!(passes(), has_ended);
+    }
+}
+
+#[test]
+fn manifests_are_no_draft_while_a_pipeline_gives_their_workload_new_images() {
+    for (workload, last, severity) in [("shop", 1, "error"), ("other", 1, "info"), ("shop", 100, "info")] {
+        let folder = tempfile::tempdir().unwrap();
+        let here = folder.path();
+        git(here, &["init", "--quiet"]);
+        work_on(here, "budget.yaml", BUDGET, &[200]);
+        work_on(here, ".gitlab-ci.yml", &format!("run: kubectl set image deploy/{workload} app=$IMAGE\n"), &[last]);
+        assert_blocks(here, severity, &format!("{workload} {last}"));
     }
 }
 

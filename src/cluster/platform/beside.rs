@@ -188,6 +188,13 @@ impl Repositories {
         (self.commands)(location).iter().any(|commands| commands.iter().any(applies))
     }
 
+    /// Whether one gives a new image to a workload of a name.
+    pub(crate) fn sets_image(&self, location: &str, workload: &str) -> bool {
+        let names_it = |(_, rest): (&str, &str)| rest.split([' ', '/', '"', '\'']).any(|word| word == workload);
+        let is_it = |it: &Command| is_pipeline(&it.file) && it.line.split_once(" set image ").is_some_and(names_it);
+        self.commands_above(location).iter().any(|commands| commands.iter().any(is_it))
+    }
+
     /// Takes who tells whether a document, a script or a pipeline says to apply the manifest at a location.
     #[must_use]
     pub fn with_appliers(self, applied: impl Fn(&str) -> bool + Send + Sync + 'static) -> Self {

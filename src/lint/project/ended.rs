@@ -24,10 +24,12 @@ pub struct Question<'q> {
     pub files: BTreeMap<&'q str, SourceId>,
     /// Those of them that are refused as they are written, or that the kustomization beside them leaves out. Whoever applied
     /// one would have mended or named it, so each counts by itself.
-    pub refused: BTreeSet<&'q str>,
+    pub apart: BTreeSet<&'q str>,
     /// Those that run in a project that is in use, however seldom they change: what Flux or Argo CD is told to apply, and
     /// databases, which are written once.
     pub steady: BTreeSet<&'q str>,
+    /// Those whose workloads a pipeline gives each new image: they need not change while the project does.
+    pub released: BTreeSet<&'q str>,
     /// Those of projects that say that they are given up.
     pub given_up: BTreeSet<&'q str>,
     /// The folders whose kustomizations apply a file.
@@ -143,7 +145,7 @@ pub(super) fn settle(
         users.get(&file).into_iter().flatten().filter_map(|world| world.folder.as_deref()).collect::<Vec<_>>()
     };
     let company = Company::new(asked.iter().map(|it| &it.finding), worlds, &users, sources);
-    let is_refused = |it: &Diagnostic| {
+    let counts_apart = |it: &Diagnostic| {
         it.severity == Severity::Error
             && it.rule.group == rule::Group::Input
             && !worlds.is_some_and(|worlds| worlds.is_input(it.finding.span.source))
@@ -166,11 +168,15 @@ pub(super) fn settle(
                 None => !outdated.contains(folder_of(location(it))),
             }
     };
+    let is_released = |it: &Diagnostic| {
+        it.object.as_ref().zip(repositories).is_some_and(|(object, all)| all.sets_image(location(it), &object.name))
+    };
     let is_given_up = |file: &&str| repositories.is_some_and(|all| all.is_given_up(file));
     let question = Question {
         given_up: asked.iter().map(|it| location(it)).filter(is_given_up).collect(),
         steady: asked.iter().filter(|it| is_database(it) || is_delivered(it)).map(|it| location(it)).collect(),
-        refused: asked.iter().filter(|it| is_refused(it)).map(|it| location(it)).collect(),
+        released: asked.iter().filter(|it| is_released(it)).map(|it| location(it)).collect(),
+        apart: asked.iter().filter(|it| counts_apart(it)).map(|it| location(it)).collect(),
         files: asked.iter().map(|diagnostic| (location(diagnostic), diagnostic.finding.span.source)).collect(),
         appliers: &appliers,
         company: &|file| company.of(file),
@@ -189,11 +195,13 @@ pub(super) fn settle(
         let is_told = || worlds.is_some_and(|worlds| worlds.is_told_to_build(diagnostic.finding.span.source));
         // Where a pipeline names each new image, manifests may well stay as they were first written.
         let is_deployed = || {
-            diagnostic.severity == Severity::Error
-                && *since >= question.left
-                && repositories.is_some_and(|all| all.deploys(location(diagnostic)))
+            diagnostic.severity == Severity::Error && repositories.is_some_and(|all| all.deploys(location(diagnostic)))
         };
-        if !has_ended && (diagnostic.rule.group == rule::Group::Input && is_told() || is_deployed()) {
+        // What has been refused or has blocked for a year is missed by nobody.
+        if !has_ended
+            && *since >= question.left
+            && (diagnostic.rule.group == rule::Group::Input && is_told() || is_deployed())
+        {
             continue;
         }
         let day = since.to_string();
@@ -214,7 +222,8 @@ mod tests {
         let day = |text: &str| text.parse::<Date>().unwrap();
         let question = Question {
             files: BTreeMap::new(),
-            refused: BTreeSet::new(),
+            apart: BTreeSet::new(),
+            released: BTreeSet::new(),
             steady: BTreeSet::new(),
             given_up: BTreeSet::new(),
             appliers: &|_| Vec::new(),
