@@ -148,6 +148,7 @@ pub struct Cluster<'o> {
     hooks: Vec<OnceLock<Vec<(u32, Hook)>>>,
     /// What Dockerfiles and scripts say of each object's containers.
     unwritten: Vec<OnceLock<Vec<platform::unwritten::Unwritten>>>,
+    gists: platform::unwritten::Gists,
     /// The programs of each object's containers that do not know SIGTERM, alike: to find one takes reading its source code.
     deaf: Vec<OnceLock<Vec<(u32, DeafProgram)>>>,
     /// The number of the Service through which clients reach each workload, likewise.
@@ -346,6 +347,7 @@ impl<'o> Cluster<'o> {
             all,
             hooks: objects.iter().map(|_| OnceLock::new()).collect(),
             unwritten: objects.iter().map(|_| OnceLock::new()).collect(),
+            gists: platform::unwritten::Gists::default(),
             deaf: objects.iter().map(|_| OnceLock::new()).collect(),
             exposures: objects.iter().map(|_| OnceLock::new()).collect(),
             reached: objects.iter().map(|_| OnceLock::new()).collect(),

@@ -137,6 +137,12 @@ impl Open {
         Self { place, needs: needs.into(), is_data: false, is_inert: false, only_adds: false }
     }
 
+    /// The same, where its name may tell that it brings nothing but Secrets or definitions.
+    #[must_use]
+    pub fn inert_if(self, is_inert: bool) -> Self {
+        Self { is_inert, ..self }
+    }
+
     /// The same, where it changes no other object.
     pub(crate) fn adding(place: Span, needs: impl Into<String>) -> Self {
         Self { only_adds: true, ..Self::new(place, needs) }

@@ -65,7 +65,7 @@ pub use service::{
     PriorityClass, Route, Service, ServiceMonitor, ServicePort, StorageClass,
 };
 pub(crate) use service::{names_file_system, never_attaches};
-pub(crate) use sole::{forbids_more, recreates_for_one};
+pub(crate) use sole::{comment_at, forbids_more, recreates_for_one};
 pub(crate) use spelling::{HARMLESS, LASTING, surely_meant, typing_mistakes};
 pub(crate) use variables::expand;
 pub use webhook::{Webhook, WebhookRule};

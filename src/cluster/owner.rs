@@ -66,6 +66,8 @@ pub(super) struct Owner {
     pub(super) strangers: Strangers,
     /// The same while files tell of them.
     pub(super) heard_of: Vec<Arc<Stranger>>,
+    /// Whether it has policies that admit traffic by labels.
+    pub(super) has_network_policies: bool,
     /// Whether Flux applies the project's manifests.
     pub(super) is_for_flux: bool,
     /// Whether it is only known to apply other folders: an order in the cluster may name this one.
@@ -111,6 +113,11 @@ impl Cluster<'_> {
     /// Whether the project's owner hardly ever asks for availability.
     pub fn has_modest_owner(&self) -> bool {
         self.owner.demand != Demand::AsWritten
+    }
+
+    /// Whether the project has policies that admit traffic by labels.
+    pub fn has_network_policies(&self) -> bool {
+        self.owner.has_network_policies
     }
 
     /// Whether Flux applies the project's manifests.

@@ -29,6 +29,8 @@ pub(crate) enum Sign {
     BudgetMaker,
     /// A policy gives pods a hook.
     HookMaker,
+    /// A policy admits traffic by labels.
+    NetworkPolicy,
     /// A cluster is made that has no `preStop.sleep`.
     OldCluster,
     /// EKS Auto Mode makes load balancers.
@@ -56,6 +58,7 @@ impl Sign {
             (source.within_project().contains("values") && syncs_on_server(text)).then_some(Self::SyncOnServer),
             (has(|kind| kind.ends_with("Policy")) && makes_budgets(text)).then_some(Self::BudgetMaker),
             adds_hooks(objects, text).then_some(Self::HookMaker),
+            has_network_policy(settings).then_some(Self::NetworkPolicy),
             (describes_cluster(settings) && too_old(settings).is_some()).then_some(Self::OldCluster),
             names_class(settings, "eks.amazonaws.com/").then_some(Self::AutoMode),
             names_class(settings, ".k8s.aws/").then_some(Self::AwsController),
@@ -80,6 +83,7 @@ impl Cluster<'_> {
             Sign::BudgetMaker => owner.budget_maker = first(owner.budget_maker.take()),
             _ if Purpose::of(source) == Purpose::Lesson => {}
             Sign::HookMaker => owner.hook_maker = first(owner.hook_maker.take()),
+            Sign::NetworkPolicy => owner.has_network_policies = true,
             Sign::OldCluster => owner.with_old_cluster.push(source.top().to_owned()),
             Sign::AutoMode => owner.is_auto_mode = owner.is_auto_mode.or(Some(true)),
             Sign::AwsController => owner.is_auto_mode = Some(false),
@@ -103,6 +107,11 @@ fn adds_hooks(objects: &[Object], text: &str) -> bool {
         };
         mutates && has("preStop")
     })
+}
+
+/// Whether a text has one of Kubernetes, Calico or Cilium. Their documents are not read.
+fn has_network_policy(text: &str) -> bool {
+    text.contains("NetworkPolicy") && values_of("kind", text).any(|kind| kind.ends_with("NetworkPolicy"))
 }
 
 /// Whether a text has the option of Argo CD's applications to apply on the server, in a list and in no comment.

@@ -164,7 +164,7 @@ pub(super) static DEPLOYMENT_ROLLING: Mapping = Mapping::new(
     &["maxSurge", "maxUnavailable"],
     &[(&DEPLOYMENT_STRATEGY, "`strategy`"), (&OF_WORKLOAD, "`spec`")],
 )
-.without(&[("partition", ONLY_STATEFUL_SETS)])
+.without(&[("parallelism", "`maxSurge` and `maxUnavailable` say how many pods are replaced at once"), ("partition", ONLY_STATEFUL_SETS)])
 .of("RollingUpdateDeployment");
 pub(super) static STATEFUL_SET: Mapping = Mapping::new(
     &["minReadySeconds", "ordinals", "persistentVolumeClaimRetentionPolicy", "podManagementPolicy", "replicas",

@@ -106,7 +106,8 @@ pub(super) fn is_braces(node: Node<'_>) -> bool {
 /// `[IMAGE]` without quotes is a list for YAML. `[TCP]` is one by mistake.
 fn is_brackets(node: Node<'_>) -> bool {
     const FIELDS: &[&str] = &["ENV", "IMAGE", "NAME", "NAMESPACE", "PORT", "REPLICAS", "TAG", "VERSION"];
-    only(node).is_some_and(|word| word.text().split(['_', '-']).any(|part| FIELDS.contains(&part)))
+    only(node)
+        .is_some_and(|word| word.text().split(['_', '-']).any(|part| FIELDS.contains(&part) || part == "replicas"))
 }
 
 /// The only item of a list in brackets.

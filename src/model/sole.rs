@@ -76,7 +76,8 @@ pub(crate) fn recreates_for_one(text: &str, at: u32) -> bool {
     forbids(&comment) && !words(&comment).any(|word| ["overlap", "schema", "version", "versions"].contains(&word))
 }
 
-fn comment_at(text: &str, at: u32) -> String {
+/// What comments say behind an offset of a text and right above its line, in small letters.
+pub(crate) fn comment_at(text: &str, at: u32) -> String {
     /// How far a comment may be, in bytes: all of a file may be on one line.
     const REACH: usize = 1024;
     let Some((before, behind)) = text.split_at_checked(at as usize) else { return String::new() };

@@ -1,18 +1,15 @@
-use crate::cluster::Cluster;
+use crate::cluster::{Cluster, Grace};
 use crate::finding::Finding;
 use crate::repair::Repair;
 
 const FIELD: &str = "terminationGracePeriodSeconds";
-
-/// From this many seconds on, somebody has chosen the time for long work.
-const LONG: i64 = 120;
 
 pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
     for container in cluster.all_containers_and_sidecars() {
         let Some(probe) = &container.readiness else { continue };
         let Some(place) = probe.grace_period.place() else { continue };
         let grace = cluster.grace_of(container.workload).map_or(0, |grace| grace.seconds);
-        let is_for_pod = probe.grace_period.known().is_some_and(|seconds| *seconds >= LONG && *seconds > grace);
+        let is_for_pod = probe.grace_period.known().is_some_and(|seconds| *seconds >= Grace::LONG && *seconds > grace);
         out.push(
             Finding::at(
                 place,

@@ -51,7 +51,11 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
                 let repair = block.map(|block| Repair::risky(add.as_str()).set(block.span, &[key], value));
                 finding.help(format!("{add}, which only the right pods have")).repair(repair)
             }
-            None if stranger.workload.is_job() => finding.help(format!(
+            None if let Some((key, value)) = cluster.role_against(service, &stranger).filter(|_| stranger.workload.is_job()) => {
+                finding.help(format!("add `{key}: {value}` to the selector, once the pods of {rightful} run with that label"))
+            }
+            // With another label, a policy may keep a Job from its database.
+            None if stranger.workload.is_job() && !cluster.has_network_policies() => finding.help(format!(
                 "give the pods of {other}{} {OWN_VALUE} in a label that the Service selects, such as {}; a NetworkPolicy may have to admit it{}",
                 if cluster.workloads_of_service(service).filter(WorkloadRef::is_job).nth(1).is_some() { ", and of the other jobs behind the Service," } else { "" },
                 own_label(selector, stranger.workload.object.name()),

@@ -24,7 +24,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
             };
             let finding = Finding::at(setting.place(), format!("{} {lacks}: {DROPPED}, and {holds}", workload.title()))
                 .label("has no effect")
-                .help(help(cluster, workload, setting) + successor(setting))
+                .help(help(cluster, workload, setting) + &successors(setting))
                 .repair(repair(cluster, workload, setting));
             // What is wrong with the defaults stays wrong, so that the rules about it have to be heard.
             let is_idle = setting.is_idle || alike.is_some();
@@ -40,7 +40,7 @@ fn help(cluster: &Cluster, workload: WorkloadRef<'_>, setting: &Misplaced) -> St
         format!("let it take the place of `{belongs}`, which only has the defaults; or remove it")
     } else if setting.taken {
         format!("remove `{name}`; `{belongs}` is set as well")
-    } else if belongs.contains(".rollingUpdate") && cluster.strategy_of(workload) == StrategyKind::Recreate {
+    } else if has_no_place(cluster, workload, setting) {
         "remove it: `type: Recreate` allows no `rollingUpdate`".to_owned()
     } else if setting.refused.is_empty() && is_needed(cluster, workload, setting) {
         format!("move it to `{belongs}`: its old pod may have to stop before a new one starts")
@@ -59,16 +59,17 @@ fn help(cluster: &Cluster, workload: WorkloadRef<'_>, setting: &Misplaced) -> St
     }
 }
 
-/// What does the work of a DeploymentConfig's setting in a Deployment.
-fn successor(setting: &Misplaced) -> &'static str {
+/// What does the work of a DeploymentConfig's settings in a Deployment.
+fn successors(setting: &Misplaced) -> String {
     let has = |key: &str| setting.refused.iter().any(|it| it == key);
-    if has("pre") || has("post") {
-        "; its hook has to become a Job or an init container"
-    } else if has("timeoutSeconds") {
-        "; `timeoutSeconds` is `spec.progressDeadlineSeconds` here"
-    } else {
-        ""
-    }
+    let hook = (has("pre") || has("post")).then_some("; its hook has to become a Job or an init container");
+    let timeout = has("timeoutSeconds").then_some("; `timeoutSeconds` is `spec.progressDeadlineSeconds` here");
+    hook.into_iter().chain(timeout).collect()
+}
+
+/// Whether it belongs in a `rollingUpdate` that `Recreate` does not allow.
+fn has_no_place(cluster: &Cluster, workload: WorkloadRef<'_>, setting: &Misplaced) -> bool {
+    setting.belongs.contains(".rollingUpdate") && cluster.strategy_of(workload) == StrategyKind::Recreate
 }
 
 /// Whether the strategy in the right place says nothing, as `kubectl create` prints it, and this one does.
@@ -85,7 +86,7 @@ fn repair(cluster: &Cluster, workload: WorkloadRef<'_>, setting: &Misplaced) -> 
     let spec = workload.spec.as_ref()?.span;
     let from: Vec<&str> = setting.path.strip_prefix("spec.")?.split('.').collect();
     let to: Vec<&str> = setting.belongs.strip_prefix("spec.")?.split('.').collect();
-    if says_more_than_its_twin(workload, setting) || !successor(setting).is_empty() {
+    if says_more_than_its_twin(workload, setting) || !successors(setting).is_empty() {
         return None;
     }
     if setting.taken {
@@ -95,7 +96,7 @@ fn repair(cluster: &Cluster, workload: WorkloadRef<'_>, setting: &Misplaced) -> 
         let nothing_else = !setting.has_rest && !is_needed(cluster, workload, setting);
         return nothing_else.then(|| Repair::safe(format!("remove `{}`", setting.path)).remove(spec, &from));
     }
-    if setting.belongs.contains(".rollingUpdate") && cluster.strategy_of(workload) == StrategyKind::Recreate {
+    if has_no_place(cluster, workload, setting) {
         return None;
     }
     let repair = Repair::safe(format!("move it to `{}`", setting.belongs));

@@ -587,6 +587,19 @@ fn an_error_is_an_info_where_a_command_takes_it_away() {
 }
 
 #[test]
+fn sed_may_name_the_target_of_an_autoscaler() {
+    let scaled = format!(
+        "{TIDE}---\napiVersion: autoscaling/v2\nkind: HorizontalPodAutoscaler\nmetadata: {{name: tide}}\nspec:\n  \
+         minReplicas: 2\n  maxReplicas: 9\n  scaleTargetRef:\n    kind: Deployment\n    name: deployment-name\n"
+    );
+    for (sought, severity) in [("deployment-name", "info"), ("version", "warning")] {
+        let script = format!("sed -i s/{sought}/tide/ k8s/tide.yaml");
+        let found = first_finding("autoscaler-target-missing", &[("k8s/tide.yaml", &scaled), ("deploy.sh", &script)]);
+        assert_eq!(found["severity"], severity, "{script}");
+    }
+}
+
+#[test]
 fn a_script_may_give_a_single_pod_others_in_its_own_namespace() {
     let manifests = TIDE.replace("{name: tide}", "{name: tide, namespace: production}");
     for (namespace, is_said) in [("production", true), ("load", false)] {

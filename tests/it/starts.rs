@@ -52,7 +52,10 @@ fn recreate_stays_beside_a_migration() {
 #[test]
 fn no_pod_is_replaced_that_has_its_database_in_it_or_empties_it() {
     let overridden = "          env: [{name: DATABASE_URL, value: 'postgres://db/tide'}]\n";
+    let creates = "ENV SPRING_JPA_HIBERNATE_DDL_AUTO=create\nENTRYPOINT [\"java\", \"-jar\", \"tide.jar\"]";
     for (more, instructions, script, fixed) in [
+        ("", creates, "", false),
+        ("          args: [--spring.jpa.hibernate.ddl-auto=validate]\n", creates, "", true),
         ("", "ENV DATABASE_URL=sqlite:////app/tide.db\nCMD [\"gunicorn\", \"tide\"]", "", false),
         ("", "ENV DATABASE_URL sqlite:////app/tide.db\nCMD [\"gunicorn\", \"tide\"]", "", false),
         (overridden, "ENV DATABASE_URL=sqlite:////app/tide.db\nCMD [\"gunicorn\", \"tide\"]", "", true),

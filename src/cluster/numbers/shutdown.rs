@@ -36,6 +36,11 @@ pub struct Grace {
     pub span: Option<Span>,
 }
 
+impl Grace {
+    /// From this many seconds on, somebody has chosen it for long work.
+    pub const LONG: i64 = 120;
+}
+
 impl Cluster<'_> {
     /// The grace period of a workload's pods; `None` when it is only known later.
     pub fn grace_of(&self, workload: WorkloadRef<'_>) -> Option<Grace> {

@@ -94,13 +94,12 @@ impl Cluster<'_> {
     pub fn keeps_only_copies(&self, workload: WorkloadRef<'_>) -> bool {
         const OF_LOKI: &[&str] = &["-target=backend", "-target=index-gateway", "-target=read"];
         let has_bucket = |word: &str| word.starts_with("--objstore.config") || OF_LOKI.contains(&word);
-        let watches = |word: &str| matches!(word, "--sentinel" | "redis-sentinel" | "valkey-sentinel");
         let says = |it: ContainerRef<'_>, so: &dyn Fn(&str) -> bool| it.words().flatten().any(so);
         // A Redis that may drop any key.
         let is_cache = |word: &str| word.contains("allkeys-");
         self.containers(workload).any(|it| says(it, &has_bucket))
             || self.main_container(workload).is_some_and(|it| says(it, &is_cache))
-            || self.containers(workload).next().is_some() && self.containers(workload).all(|it| says(it, &watches))
+            || self.containers(workload).next().is_some() && self.containers(workload).all(|it| it.is_sentinel())
     }
 
     /// Whether a rolling update of a DaemonSet runs a second pod on a node.

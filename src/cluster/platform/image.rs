@@ -292,6 +292,16 @@ pub(crate) fn is_to_fill_in(address: &str) -> bool {
     address.split(['/', '.', ':']).any(whose)
 }
 
+/// The name of an image without the version and the system that Red Hat's have in it: `mysql` of `mysql-80-c9s`.
+pub(in crate::cluster) fn program_of(name: &str) -> &str {
+    let Some((program, rest)) = name.split_once('-') else { return name };
+    let mut rest = rest.split('-');
+    let is_number = |part: &str| part.bytes().all(|byte| byte.is_ascii_digit());
+    let is_system =
+        |part: &str| ["c8s", "c9s", "c10s", "centos", "el", "fedora", "rhel"].iter().any(|name| part.starts_with(name));
+    if rest.next().is_some_and(is_number) && rest.all(is_system) { program } else { name }
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

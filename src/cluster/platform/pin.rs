@@ -4,7 +4,7 @@ use super::alone::is_device;
 use crate::cluster::numbers::surge::HOSTNAME;
 use crate::cluster::numbers::twice::is_of_system;
 use crate::cluster::{Cluster, Reach, WorkloadRef};
-use crate::model::{Operator, Storage, Term};
+use crate::model::{Operator, PodSpec, Storage, Term};
 use crate::source::Span;
 
 /// Where a template names the one node that its pods run on.
@@ -34,8 +34,11 @@ impl Cluster<'_> {
             return Some(Tie::Volumes { apart: self.keeps_apart(workload).is_some() });
         }
         let spec = &self.template_of(workload)?.spec;
-        // The pods of a DaemonSet are on the next node, too.
-        let is_everywhere = |selector| self.pods_like(workload, selector, &[]).iter().any(WorkloadRef::is_per_node);
+        // The pods of a DaemonSet are on the next node, too, unless it is for some nodes only.
+        let is_on_all = |other: &WorkloadRef<'c>| {
+            other.is_per_node() && self.template_of(*other).is_some_and(|it| own_label(&it.spec).is_none())
+        };
+        let is_everywhere = |selector| self.pods_like(workload, selector, &[]).iter().any(is_on_all);
         let ties = |term: &'c Term| {
             term.topology_key.known().is_some_and(|key| key == HOSTNAME)
                 && !term.selector.as_ref().is_some_and(is_everywhere)
@@ -43,17 +46,7 @@ impl Cluster<'_> {
         if spec.affinity.with_required.iter().any(ties) {
             return Some(Tie::Company);
         }
-        let selected = spec.node_selector.entries.iter().filter_map(|label| Some((&label.key, label.value.known()?)));
-        // Several terms are alternatives.
-        let terms = spec.node_terms.iter().filter(|_| spec.node_terms.len() == 1).flatten();
-        let required = terms.filter_map(|it| match (it.operator.known()?, it.values.as_slice()) {
-            (Operator::In, [value]) => it.key.known().zip(value.known()),
-            _ => None,
-        });
-        // A group of nodes is there to have several, and to replace them.
-        let is_own = |key: &str| sets_apart(key) && !key.contains("pool") && !key.contains("group");
-        let (key, value) = selected.chain(required).find(|(key, _)| is_own(key))?;
-        Some(Tie::Label(format!("{key}: {value}")))
+        own_label(spec).map(Tie::Label)
     }
 
     /// The node that all pods of a workload have to run on, by `nodeName`, `nodeSelector` or a required affinity.
@@ -131,6 +124,21 @@ impl Cluster<'_> {
     pub fn has_node_local_claim(&self, workload: WorkloadRef<'_>) -> bool {
         self.claims_of(workload).any(|(_, claim)| self.is_node_local(claim))
     }
+}
+
+/// A label that pods ask of their nodes, and that somebody has given to some.
+fn own_label(spec: &PodSpec) -> Option<String> {
+    let selected = spec.node_selector.entries.iter().filter_map(|label| Some((&label.key, label.value.known()?)));
+    // Several terms are alternatives.
+    let terms = spec.node_terms.iter().filter(|_| spec.node_terms.len() == 1).flatten();
+    let required = terms.filter_map(|it| match (it.operator.known()?, it.values.as_slice()) {
+        (Operator::In, [value]) => it.key.known().zip(value.known()),
+        _ => None,
+    });
+    // A group of nodes is there to have several, and to replace them.
+    let is_own = |key: &str| sets_apart(key) && !key.contains("pool") && !key.contains("group");
+    let (key, value) = selected.chain(required).find(|(key, _)| is_own(key))?;
+    Some(format!("{key}: {value}"))
 }
 
 /// Whether a taint or a label sets nodes apart for some pods. Those of Kubernetes itself say how a node is, or that it

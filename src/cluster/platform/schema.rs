@@ -100,6 +100,11 @@ fn names_migration(word: &str) -> bool {
     has_part(word, MIGRATIONS) && (has_part(word, &["and", "then"]) || !has_part(word, WITHOUT))
 }
 
+/// The name of a setting, however it is spelled.
+pub(super) fn letters(name: &str) -> String {
+    name.chars().filter(char::is_ascii_alphabetic).map(|it| it.to_ascii_lowercase()).collect()
+}
+
 /// A value that is not known may ask for a migration.
 pub(super) fn by_setting(name: &str, value: Option<&str>) -> Option<Change> {
     let is_set = value.is_some_and(is_on);
@@ -107,7 +112,7 @@ pub(super) fn by_setting(name: &str, value: Option<&str>) -> Option<Change> {
     if !is_set && !is_told {
         return None;
     }
-    let letters: String = name.chars().filter(char::is_ascii_alphabetic).map(|it| it.to_ascii_lowercase()).collect();
+    let letters = letters(name);
     let ends = |some: &[&str]| some.iter().any(|end| letters.ends_with(end));
     let is_denied = has_part(name, WITHOUT) || letters.contains("skip") || letters.contains("disable");
     match value {

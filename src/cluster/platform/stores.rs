@@ -130,6 +130,19 @@ impl Store<'_> {
     }
 }
 
+impl ContainerRef<'_> {
+    /// Whether it starts a Sentinel of Redis or Valkey, whose clients know several and ask the next one.
+    /// Source: <https://redis.io/docs/latest/develop/reference/sentinel-clients/>
+    pub(in crate::cluster) fn is_sentinel(&self) -> bool {
+        let words = || self.words().flatten().flat_map(str::split_whitespace);
+        let mut pairs = std::iter::once("exec").chain(words()).zip(words());
+        pairs.any(|(before, word)| {
+            word == "--sentinel"
+                || ["-c", "exec"].contains(&before) && ["redis-sentinel", "valkey-sentinel"].contains(&word)
+        })
+    }
+}
+
 impl Cluster<'_> {
     /// Whether a container serves data that its pod keeps: its clients keep their connections, and look for another member
     /// when one ends. Of an unknown program that is so where each pod has a volume of its own, and all clients are within
@@ -144,7 +157,9 @@ impl Cluster<'_> {
                     || system_by_image(container).is_some_and(|system| system.name == store.system)
             })
         };
-        is_store() || workload.claim_templates > 0 && self.services_of(workload).all(|service| self.is_inside(service))
+        is_store()
+            || container.is_sentinel()
+            || workload.claim_templates > 0 && self.services_of(workload).all(|service| self.is_inside(service))
     }
 
     /// Whether a container is a server with data beside which another one may hand over the lead when their pod is deleted. If

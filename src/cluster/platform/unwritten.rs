@@ -1,9 +1,12 @@
 //! What a container runs and is told at its start that its manifest does not say: its Dockerfile and its scripts do.
 
+use std::collections::HashMap;
+use std::sync::{Arc, Mutex, PoisonError};
+
 use super::alone::{sign_in_command, sign_in_variable};
 use super::beside::is_script;
 use super::mounted::file_at;
-use super::schema::{Change, by_command, by_setting};
+use super::schema::{Change, by_command, by_setting, letters};
 use super::state::is_embedded;
 use crate::cluster::{Cluster, ContainerRef, WorkloadRef};
 use crate::hook::{self, Dockerfile};
@@ -47,9 +50,10 @@ impl Cluster<'_> {
     fn read_start(&self, container: ContainerRef<'_>, is_init: bool) -> Option<Unwritten> {
         let recipe = self.recipe_text(container).and_then(|(_, text)| hook::dockerfile(&text));
         let by_image = recipe.iter().flat_map(|recipe| image_words(recipe, container)).collect::<Vec<_>>().join(" ");
-        let mut lines = lines_of(&by_image, false);
         let written = container.words().flatten().collect::<Vec<_>>().join(" ");
-        let mut wanted: Vec<(String, bool)> = lines_of(&written, false).iter().chain(&lines).flat_map(paths).collect();
+        let mut all = Gist::of(&by_image);
+        let mut wanted: Vec<(String, bool)> = lines_of(&written).iter().flat_map(paths).collect();
+        wanted.append(&mut all.paths);
         let files = if wanted.is_empty() { Vec::new() } else { self.mounted_files(container) };
         let mut read = Vec::new();
         while let Some((path, is_conditional)) = wanted.pop().filter(|_| read.len() < MOST_SCRIPTS) {
@@ -59,33 +63,72 @@ impl Cluster<'_> {
             let mounted = file_at(&files, &path).filter(|file| is_script(&path) || file.text.starts_with("#!"));
             let text = mounted.map(|file| file.text.to_owned());
             let Some(text) = text.or_else(|| Some(self.own_script(container, &path)?.text)) else { continue };
-            let more = lines_of(&text, is_conditional);
-            wanted.extend(more.iter().flat_map(paths));
-            lines.extend(more);
+            let gist = self.gists.of(text);
+            wanted.extend(gist.paths.iter().map(|(path, is_inside)| (path.clone(), is_conditional || *is_inside)));
+            all.may_migrate |= gist.may_migrate;
+            if !is_conditional {
+                all.sign_of_one = all.sign_of_one.or(gist.sign_of_one);
+                all.change = all.change.max(gist.change);
+            }
             read.push(path);
         }
         let mut variables = recipe.map_or_default(|recipe| recipe.variables);
-        variables.retain(|(name, _)| !container.env_from && container.env.iter().all(|it| it.name != *name));
-        (!lines.is_empty() || !variables.is_empty()).then(|| sum_up(container.title(), &lines, &variables, is_init))
+        variables.retain(|(name, _)| !may_be_set_anew(container, name));
+        let set = || variables.iter().find_map(|(name, value)| sign_in_variable(name, value));
+        let by_settings = variables.iter().filter_map(|(name, value)| by_setting(name, Some(value)));
+        (!by_image.is_empty() || !read.is_empty() || !variables.is_empty()).then(|| Unwritten {
+            place: container.title(),
+            sign_of_one: all.sign_of_one.or_else(set).filter(|_| !is_init),
+            // That of GeoIP is only read.
+            has_own_database: !is_init && variables.iter().any(|(name, it)| is_embedded(it) && !name.contains("GEO")),
+            change: by_settings.max().max(all.change),
+            may_migrate: all.may_migrate,
+        })
     }
 }
 
-/// `variables` are those of `ENV` that nothing in the manifest may set anew.
-fn sum_up(place: Span, lines: &[(String, bool)], variables: &[(String, String)], is_init: bool) -> Unwritten {
-    let mut certain = lines.iter().filter(|(_, is_conditional)| !is_conditional).map(|(line, _)| line.as_str());
-    let set = || variables.iter().find_map(|(name, value)| sign_in_variable(name, value));
-    let by_settings = variables.iter().filter_map(|(name, value)| by_setting(name, Some(value)));
-    let changes: Vec<(Change, bool)> =
-        lines.iter().filter_map(|(line, is_conditional)| Some((by_command(line)?, *is_conditional))).collect();
-    let by_commands = changes.iter().filter(|(_, is_conditional)| !is_conditional).map(|(change, _)| *change);
-    Unwritten {
-        place,
-        sign_of_one: certain.find_map(sign_in_command).or_else(set).filter(|_| !is_init),
-        // That of GeoIP is only read.
-        has_own_database: !is_init && variables.iter().any(|(name, it)| is_embedded(it) && !name.contains("GEO")),
-        change: by_commands.chain(by_settings).max(),
-        may_migrate: !changes.is_empty(),
+/// What one script does, with the fields of [`Unwritten`].
+struct Gist {
+    sign_of_one: Option<&'static str>,
+    change: Option<Change>,
+    may_migrate: bool,
+    /// What may name other scripts, each with whether it stands in a branch.
+    paths: Vec<(String, bool)>,
+}
+
+impl Gist {
+    fn of(script: &str) -> Self {
+        let lines = lines_of(script);
+        let mut certain = lines.iter().filter(|(_, is_conditional)| !is_conditional);
+        let changes: Vec<(Change, bool)> =
+            lines.iter().filter_map(|(line, is_conditional)| Some((by_command(line)?, *is_conditional))).collect();
+        Self {
+            sign_of_one: certain.find_map(|(line, _)| sign_in_command(line)),
+            change: changes.iter().filter(|(_, is_conditional)| !is_conditional).map(|(change, _)| *change).max(),
+            may_migrate: !changes.is_empty(),
+            paths: lines.iter().flat_map(paths).collect(),
+        }
     }
+}
+
+/// The scripts that have been gone through, by their text: many workloads start with the same one.
+#[derive(Default)]
+pub(in crate::cluster) struct Gists(Mutex<HashMap<String, Arc<Gist>>>);
+
+impl Gists {
+    fn of(&self, script: String) -> Arc<Gist> {
+        let mut known = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        Arc::clone(known.entry(script).or_insert_with_key(|script| Arc::new(Gist::of(script))))
+    }
+}
+
+/// Whether a manifest may give a variable of `ENV` another value: `--spring.profiles.active=` does so for
+/// `SPRING_PROFILES_ACTIVE`.
+fn may_be_set_anew(container: ContainerRef<'_>, name: &str) -> bool {
+    let mut flags = container.words().flatten().filter_map(|word| word.strip_prefix("--")?.split_once('='));
+    container.env_from
+        || container.env.iter().any(|it| it.name == name)
+        || flags.any(|(flag, _)| letters(flag) == letters(name))
 }
 
 /// What an image starts, as far as a container leaves it to that.
@@ -102,7 +145,7 @@ fn paths((line, is_conditional): &(String, bool)) -> impl Iterator<Item = (Strin
 }
 
 /// The lines of a script that do more than to print, each with whether it stands in a branch or a function.
-fn lines_of(script: &str, is_conditional: bool) -> Vec<(String, bool)> {
+fn lines_of(script: &str) -> Vec<(String, bool)> {
     let mut depth = 0_usize;
     let script = script.replace("\\\n", " ");
     let lines = script.lines().map(|line| line.split(" #").next().unwrap_or(line).trim());
@@ -110,7 +153,7 @@ fn lines_of(script: &str, is_conditional: bool) -> Vec<(String, bool)> {
     for line in lines.filter(|line| !line.is_empty() && !line.starts_with('#')) {
         let count = |some: [&str; 3]| line.split([' ', '\t', ';', ')']).filter(|word| some.contains(word)).count();
         depth += count(["if", "case", "{"]);
-        let is_inside = is_conditional || depth > 0 || line.starts_with('[') || line.starts_with("test ");
+        let is_inside = depth > 0 || line.starts_with('[') || line.starts_with("test ");
         depth = depth.saturating_sub(count(["fi", "esac", "}"]));
         if !line.starts_with("echo ") || line.contains("&&") || line.contains([';', '|']) {
             let (first, otherwise) = line.split_once("||").unzip();
@@ -129,7 +172,7 @@ mod tests {
     fn what_stands_in_a_branch_may_not_run() {
         let script = "#!/bin/sh\necho migrating\nprepare \\\n all # quietly\ncase $1 in\n beat) clock;;\nesac\n\
                       [ -n \"$ALL\" ] && reset\nif a; then b; fi\nwipe(){\n drop\n}\necho drop >&2\nserve|| drop\n";
-        let certain = lines_of(script, false).into_iter().filter(|(_, is_conditional)| !is_conditional);
+        let certain = lines_of(script).into_iter().filter(|(_, is_conditional)| !is_conditional);
         assert_eq!(certain.map(|(line, _)| line).collect::<Vec<_>>(), ["prepare   all", "serve"]);
     }
 }

@@ -4,7 +4,7 @@ use super::exposure::{declares, probes};
 use crate::cluster::platform::image::is_sidecar;
 use crate::cluster::platform::workers::{is_called_a_worker, only_fetches};
 use crate::cluster::{Cluster, ContainerRef, Of, WorkloadRef};
-use crate::model::{ContainerPort, PortRef, Service, ServicePort};
+use crate::model::{ContainerPort, Label, PortRef, Service, ServicePort};
 
 /// A workload behind a Service that cannot answer what the others do.
 pub struct Stranger<'c> {
@@ -270,9 +270,23 @@ impl Cluster<'_> {
 
     /// A label that all workloads behind a Service have but for a stranger, Jobs and workers, and that one of them is selected by.
     pub fn label_against<'c>(&self, service: Of<'c, Service>, stranger: &Stranger<'c>) -> Option<(&'c str, &'c str)> {
+        self.first_against(service, stranger, stranger.rightful.body.selector.as_ref()?.labels.entries.iter())
+    }
+
+    /// The same for a label that tells what its pods do. Only their template has it, so those that run may lack it.
+    pub fn role_against<'c>(&'c self, service: Of<'c, Service>, stranger: &Stranger<'c>) -> Option<(&'c str, &'c str)> {
+        let tells = |label: &&Label| matches!(label.key.rsplit('/').next(), Some("component" | "role" | "tier"));
+        self.first_against(service, stranger, self.template_of(stranger.rightful)?.labels.entries.iter().filter(tells))
+    }
+
+    fn first_against<'c>(
+        &self,
+        service: Of<'c, Service>,
+        stranger: &Stranger<'c>,
+        mut labels: impl Iterator<Item = &'c Label>,
+    ) -> Option<(&'c str, &'c str)> {
         let rightful = stranger.rightful;
-        let own = &rightful.body.selector.as_ref()?.labels;
-        own.entries.iter().find_map(|label| {
+        labels.find_map(|label| {
             let value = label.value.known()?.as_str();
             let has =
                 |workload| self.template_of(workload).and_then(|pods| pods.labels.value(&label.key)) == Some(value);

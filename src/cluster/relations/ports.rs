@@ -318,6 +318,8 @@ impl Cluster<'_> {
     pub fn is_for_something_else(&self, service: Of<'_, Service>, name: &str, port: &ContainerPort) -> bool {
         /// So many Services of one workload are asked: thousands may share a label.
         const FEW: usize = 16;
+        /// Where PHP-FPM listens.
+        const FASTCGI: i64 = 9000;
         let own = port.name.known().map_or("", String::as_str);
         let protocol = port.protocol.known().map_or("TCP", String::as_str);
         let leads_there = |other: &ServicePort| {
@@ -334,6 +336,7 @@ impl Cluster<'_> {
         };
         are_at_odds(name, own)
             || purpose(name) == purpose("http") && purpose(own).is_none() && !may_stand_for(name, own)
+            || purpose(name) == purpose("http") && own == "php" && port.port.known() == Some(&FASTCGI)
             || are_siblings(name, own)
             || self.workloads_of_service(service).take(1).flat_map(|it| self.services_of(it)).take(FEW).any(has_both)
             || name.contains("metrics") && is_of_store()

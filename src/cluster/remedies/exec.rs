@@ -1,7 +1,7 @@
 //! How a program takes the place of the shell that starts it.
 
 use crate::cluster::platform::data::{ABRUPT, holds};
-use crate::cluster::{Cluster, ContainerRef, Process, whole_seconds};
+use crate::cluster::{Cluster, ContainerRef, Grace, Process, whole_seconds};
 use crate::hook::without_version;
 use crate::model::{Action, Field, Probe};
 use crate::repair::Repair;
@@ -11,9 +11,6 @@ const SHELLS: &[&str] = &["ash", "bash", "dash", "sh", "zsh"];
 
 /// What only a shell can run. Behind `exec` it is looked for as a file, and the container ends.
 const BUILTINS: &[&str] = &["builtin", "command", "eval", "read", "time"];
-
-/// From this grace period on, somebody has chosen it for long work.
-const LONG: i64 = 120;
 
 impl Cluster<'_> {
     /// Whether others of its pod may need a program for as long as they stop. Its shell keeps it there until then.
@@ -54,7 +51,7 @@ impl Cluster<'_> {
         // So far its shell has kept it there for the others, however short its own hook is.
         let is_sidecar = self.may_be_sidecar(container);
         // So far its work has had all of that time, and many programs take less once they are told.
-        let works_long = self.grace_of(container.workload).is_some_and(|grace| grace.seconds >= LONG)
+        let works_long = self.grace_of(container.workload).is_some_and(|grace| grace.seconds >= Grace::LONG)
             && self.stop_time(container).is_none();
         // No delay is asked of a pod whose successor waits for its device or its port. Where a node has one to spare, this
         // one has served until its Service had left it.

@@ -9,6 +9,7 @@ use super::load::{Kustomization, NamedAs, Unusable};
 use super::object::Object;
 use super::read::{Documents, Input};
 use super::state::{Level, State};
+use crate::compose::Open;
 use crate::compose::value::{Node, Value};
 use crate::model::{Problem, ProblemKind};
 use crate::source::Span;
@@ -38,9 +39,7 @@ impl<'s> Kustomize<'s> {
     pub(super) fn add_resource(&self, state: &mut State<'s>, entry: &Node<'s>, level: &Level<'_>) {
         let Some(written) = entry.as_str() else { return };
         if is_remote(written) {
-            state.open(entry.place, "the network");
-            state.open.last_mut().into_iter().for_each(|open| open.is_inert = has_definitions(written));
-            return;
+            return state.leave(Open::new(entry.place, "the network").inert_if(has_definitions(written)));
         }
         let Some(path) = self.at(level.folder, written) else {
             return self.add_file(state, entry, written, level);
@@ -232,9 +231,8 @@ impl<'s> Kustomize<'s> {
                 return None;
             }
             Found::Withheld => {
-                state.open(entry.place, KEPT_OUT);
                 let name = path.rsplit('/').next().unwrap_or(path).to_ascii_lowercase();
-                state.open.iter_mut().last().into_iter().for_each(|open| open.is_inert = name.contains("secret"));
+                state.leave(Open::new(entry.place, KEPT_OUT).inert_if(name.contains("secret")));
                 return None;
             }
             Found::Nothing => {

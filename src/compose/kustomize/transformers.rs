@@ -11,6 +11,7 @@ use super::patches::{self, How};
 use super::read::{self, Input, Rules};
 use super::state::{Level, State};
 use super::transform::{set_image, set_marks, set_namespace, set_replicas};
+use crate::compose::Open;
 use crate::compose::value::{Node, Text};
 
 /// Adds what generators make.
@@ -30,13 +31,9 @@ pub(super) fn generate<'s>(
                 continue;
             }
             _ => {
-                state.open(place, format!("the plugin `{}`", wanted.kind()));
                 let kind = wanted.kind().to_ascii_lowercase();
-                state
-                    .open
-                    .last_mut()
-                    .into_iter()
-                    .for_each(|it| it.is_inert = kind.contains("sops") || kind.contains("secret"));
+                let open = Open::new(place, format!("the plugin `{}`", wanted.kind()));
+                state.leave(open.inert_if(kind.contains("sops") || kind.contains("secret")));
                 continue;
             }
         };

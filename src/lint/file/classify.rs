@@ -26,12 +26,12 @@ pub(super) fn is_script(file: &str) -> bool {
 
 /// Where code begins in a document that YAML may read without a word, as another one than is applied.
 pub(super) fn code(document: &str) -> Option<usize> {
-    [ytt_code, terraform_code, octopus_code, emrichen_code].iter().find_map(|find| find(document))
+    [ytt_code, terraform_code, pipeline_code, emrichen_code].iter().find_map(|find| find(document))
 }
 
 /// Where a condition or a loop of Octopus ends, or `#{NAME}#` of Azure's pipelines stands for a block. For YAML they are comments.
 /// Source: <https://octopus.com/docs/projects/variables/variable-substitutions>, <https://github.com/qetza/replacetokens>
-fn octopus_code(document: &str) -> Option<usize> {
+fn pipeline_code(document: &str) -> Option<usize> {
     static BEGIN: LazyLock<Finder<'_>> = LazyLock::new(|| Finder::new("#{"));
     BEGIN.find_iter(document.as_bytes()).find(|&at| {
         let (before, rest) = (document.get(..at).unwrap_or(""), document.get(at + 2..).unwrap_or(""));

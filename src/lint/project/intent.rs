@@ -8,6 +8,7 @@ mod delays;
 use crate::document::Document;
 use crate::finding::{Label, Severity};
 use crate::lint::File;
+use crate::model;
 use crate::report::Diagnostic;
 use crate::source::{SourceId, Span, to_u32};
 use crate::yaml::Value;
@@ -180,12 +181,17 @@ fn gives_up_data(text: &str) -> bool {
 /// Other rules whose fixes change what a comment often gives a reason for.
 const OFTEN_MEANT: &[&str] = &["pdb-blocks-eviction", "single-replica"];
 
-/// Whether there is a comment in another script than the Latin one at a place, or right above it: it may say that this is
-/// meant, and nobody here can read it.
+/// Whether a comment at a place, or right above it, is in another script than the Latin one, or has "only" or "not" in
+/// another language than English: it may say that this is meant, and is not understood.
 fn has_foreign_comment(file: &File, place: Span) -> bool {
     const LETTERS_OF_A_REASON: usize = 10;
+    const LIMITING: &[&str] = &[
+        "alleen", "apenas", "kein", "keine", "nicht", "nie", "niet", "nur", "não", "pas", "sadece", "seul", "seule",
+        "slechts", "sola", "solo", "somente", "sólo", "tylko",
+    ];
     let comment = comment_at(file, place).unwrap_or_default();
     comment.chars().filter(|letter| letter.is_alphabetic() && *letter > '\u{24f}').count() >= LETTERS_OF_A_REASON
+        || comment.split(|it: char| !it.is_alphabetic()).any(|word| LIMITING.contains(&word))
 }
 
 /// Rules whose fixes let two pods run at once.
@@ -195,16 +201,14 @@ const DOUBLING: &[&str] = &["autoscaler-floor", "recreate-downtime", "rollout-dr
 fn has_hint(file: &File, place: Span) -> bool {
     const HINTS: &[&str] = &["before scal", "in-memory", "migrat", "mixed version", "schema", "session", "sqlite"];
     let names_strategy = |text: &str| has_any(text, &["`recreate`", "recreate on purpose", "recreate strategy"]);
-    comment_at(file, place).is_some_and(|text| has_any(&text.to_lowercase(), HINTS))
+    comment_at(file, place).is_some_and(|text| has_any(&text, HINTS))
         || reason_in_heading(file, place, &names_strategy).is_some()
 }
 
 /// What comments say in the line of a place, and right above it.
 fn comment_at(file: &File, place: Span) -> Option<String> {
     let document = Document::around(file.source(), place)?;
-    let (before, behind) = document.text.split_at_checked(place.counted_from(document.base).start as usize)?;
-    let above = before.rsplit('\n').skip(1).take_while(|line| line.trim_start().starts_with('#'));
-    Some(behind.lines().next().and_then(|line| Some(line.split_once(" #")?.1)).into_iter().chain(above).collect())
+    Some(model::comment_at(document.text, place.counted_from(document.base).start))
 }
 
 /// Words that say why there is one pod, and hold for an update, too.

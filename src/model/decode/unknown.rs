@@ -87,6 +87,9 @@ impl Reader {
                 }
                 Some(advice) => advice,
                 None if *lost_label == Some(entry.key) => Advice::Replace("indent it below `selector`, which is empty"),
+                None if (mapping.api, entry.key) == ("LabelSelector", "labels") && at.node.entries().len() == 1 => {
+                    Advice::Write("matchLabels")
+                }
                 None => continue,
             };
             self.misspelled(at, mapping, &entry, &advice);

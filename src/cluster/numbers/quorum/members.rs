@@ -7,7 +7,7 @@ use serde::Deserialize;
 use super::Even;
 use crate::cluster::numbers::own_delay::words_of;
 use crate::cluster::platform::data::rows;
-use crate::cluster::platform::image::{Image, is_sidecar};
+use crate::cluster::platform::image::{Image, is_sidecar, program_of};
 use crate::cluster::relations::select::Match;
 use crate::cluster::{Cluster, ContainerRef, WorkloadRef};
 
@@ -127,7 +127,7 @@ impl Cluster<'_> {
 
     fn member<'c>(&'c self, container: ContainerRef<'c>) -> Option<Member<'c>> {
         let (reference, workload) = (container.parsed_image()?, container.workload);
-        let image = reference.name;
+        let image = program_of(reference.name);
         // Some build images of their own; a StatefulSet or its container is then named after what it runs.
         let own = if workload.is_stateful() { [container.name(), workload.object.name()] } else { [image; 2] };
         let folder_and_name = reference.last(2);

@@ -9,7 +9,7 @@ use super::folders::{has_settings, is_within, made_of_others, may_hold_data};
 use crate::cluster::ContainerRef;
 use crate::cluster::platform::alone::election_by_flag;
 use crate::cluster::platform::data;
-use crate::cluster::platform::image::{Image, watches};
+use crate::cluster::platform::image::{Image, program_of, watches};
 use crate::cluster::platform::mounted::{Variable, value_of};
 use crate::cluster::platform::state::is_in_front;
 use crate::model::Storage;
@@ -245,18 +245,8 @@ pub(super) fn system_by_image(container: ContainerRef<'_>) -> Option<&'static Sy
     let row = |name: &str| BY_IMAGE.get(name).copied();
     // Who copies images into a registry without folders keeps their maker in the name.
     let name = image.name.strip_prefix("bitnami-").unwrap_or(image.name);
-    let first = row(without_version(name)).into_iter().chain(row(image.last(2))).min()?;
+    let first = row(program_of(name)).into_iter().chain(row(image.last(2))).min()?;
     SYSTEMS.get(first)
-}
-
-/// The name of an image without the version and the system that Red Hat's have in it: `mysql` of `mysql-80-c9s`.
-fn without_version(name: &str) -> &str {
-    let Some((program, rest)) = name.split_once('-') else { return name };
-    let mut rest = rest.split('-');
-    let is_number = |part: &str| part.bytes().all(|byte| byte.is_ascii_digit());
-    let is_system =
-        |part: &str| ["c8s", "c9s", "c10s", "centos", "el", "fedora", "rhel"].iter().any(|name| part.starts_with(name));
-    if rest.next().is_some_and(is_number) && rest.all(is_system) { program } else { name }
 }
 
 /// The system of an image of any name that listens where the server does, and has a volume where that keeps its data.
