@@ -112,11 +112,7 @@ fn days_of<'q>(top: &Path, asked: &Asked<'q>, question: &Question<'q>) -> Option
         }
     };
     let files = asked.files.iter().filter_map(|(file, path)| Some((*file, path.as_path(), *days.get(file)?)));
-    let is_at_work = last_commit >= question.settled;
-    unchanged(
-        top,
-        files.filter(|(file, _, day)| !(is_at_work && *day >= question.left && question.released.contains(file))),
-    )
+    unchanged(top, files.filter(|(file, _, day)| !question.is_still_released(file, *day, last_commit)))
 }
 
 /// The commits of a repository of which all are here.

@@ -1491,6 +1491,7 @@ fn a_heading_may_say_that_its_file_is_out_of_use() {
         ("Use the others. This file is\n# retained for reference.", "info"),
         ("Once it had two pods. Kept for reference: their sizes.", "error"),
         ("This file is no longer applied by hand.", "error"),
+        ("This file is no longer applied manually; the pipeline does it.", "error"),
         ("The old amount is kept for reference.", "error"),
     ] {
         let budget = format!("# {heading}\n{BLOCKING}");

@@ -250,15 +250,14 @@ fn the_usual_report_says_why_there_are_only_infos() {
 
 #[test]
 fn a_draft_that_its_documents_say_to_build_is_refused_as_ever() {
-    let told = "Run `kubectl apply -k deploy`.\n";
-    for (readme, days, severity) in [("A shop.\n", 100, "info"), (told, 100, "error"), (told, 400, "info")] {
+    for (readme, severity) in [("A shop.\n", "info"), ("Run `kubectl apply -k deploy`.\n", "error")] {
         let folder = tempfile::tempdir().unwrap();
         let here = folder.path();
         git(here, &["init", "--quiet"]);
         fs::create_dir(here.join("deploy")).unwrap();
         fs::write(here.join("README.md"), readme).unwrap();
         fs::write(here.join("deploy/kustomization.yaml"), "resources: [web.yaml]\n").unwrap();
-        commit(here, days);
+        commit(here, 100);
         let said = lameduck(here, &["--output-format=concise"]).output().unwrap().stdout;
         let said = String::from_utf8(said).unwrap();
         assert!(said.contains(&format!(": {severity}[kustomization-refused]")), "{readme}{said}");
@@ -337,13 +336,29 @@ fn a_readme_ends_a_project_only_once_nobody_commits() {
 
 #[test]
 fn manifests_are_no_draft_while_a_pipeline_gives_their_workload_new_images() {
-    for (workload, last, severity) in [("shop", 1, "error"), ("other", 1, "info"), ("shop", 100, "info")] {
+    for (workload, last, severity) in [("shop", 1, "error"), ("other", 1, "info"), ("shop", 190, "info")] {
         let folder = tempfile::tempdir().unwrap();
         let here = folder.path();
         git(here, &["init", "--quiet"]);
         work_on(here, "budget.yaml", BUDGET, &[200]);
         work_on(here, ".gitlab-ci.yml", &format!("run: kubectl set image deploy/{workload} app=$IMAGE\n"), &[last]);
         assert_blocks(here, severity, &format!("{workload} {last}"));
+    }
+}
+
+#[test]
+fn production_has_its_warnings_while_a_pipeline_deploys() {
+    let service =
+        "apiVersion: v1\nkind: Service\nmetadata: {name: shop}\nspec: {selector: {app: shop}, ports: [{port: 80}]}\n";
+    let unguarded = format!("{service}---\n{}", BUDGET.split("---\n").nth(1).unwrap());
+    for (file, severity) in [("production/shop.yaml", "warning"), ("k8s/shop.yaml", "info")] {
+        let folder = tempfile::tempdir().unwrap();
+        let here = folder.path();
+        git(here, &["init", "--quiet"]);
+        work_on(here, file, &unguarded, &[200]);
+        work_on(here, ".gitlab-ci.yml", &format!("run: kubectl apply -f {file}\n"), &[1]);
+        let said = lameduck(here, &["--select=missing-pdb", "--output-format=concise"]).output().unwrap().stdout;
+        assert!(String::from_utf8_lossy(&said).contains(&format!(": {severity}[missing-pdb]")), "{file}");
     }
 }
 

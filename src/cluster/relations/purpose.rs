@@ -8,9 +8,9 @@ use crate::source::Source;
 pub(crate) use files::Purposes;
 use files::parts;
 use names::{
-    APPLICATIONS, ASIDE, COPIES, ENVIRONMENTS, FOR_USERS, GOLDEN, HOME_LABS, IN_APPLICATIONS, INVENTED, LOCAL,
-    OF_COURSES, OF_LESSONS, OF_SHOWS, OF_TEACHING, OF_TEST_DATA, OF_TESTS, OF_TRIALS, OF_VARIANTS, PRODUCTS, REFUSED,
-    REGIONS, SHARED, TAUGHT, TESTED,
+    APPLICATIONS, ASIDE, BUSINESSES, COPIES, ENVIRONMENTS, FOR_USERS, GOLDEN, HOME_LABS, IN_APPLICATIONS, INVENTED,
+    LOCAL, OF_COURSES, OF_LESSONS, OF_SHOWS, OF_TEACHING, OF_TEST_DATA, OF_TESTS, OF_TRIALS, OF_VARIANTS, PRODUCTS,
+    PROGRAMS, REFUSED, REGIONS, SHARED, TAUGHT, TESTED,
 };
 
 /// What a file's manifests are for.
@@ -92,7 +92,7 @@ impl Purpose {
     pub(in crate::cluster) fn of_folder(folder: &str) -> Self {
         let folder = folder.to_ascii_lowercase();
         let is_test_data = || OF_TEST_DATA.contains(&folder.replace(['-', '_'], "").as_str());
-        let is_end_to_end = || folder.split(['-', '_']).any(|part| part == "e2e");
+        let is_end_to_end = || folder.split(['-', '_']).any(|part| part == "e2e") && !folder.contains("encrypt");
         let has_tests =
             folder.rsplit_once(['-', '_']).is_some_and(|(what, last)| last == "tests" && TESTED.contains(&what))
                 || folder.rsplit_once('.').is_some_and(|(_, last)| last == "tests");
@@ -142,14 +142,10 @@ impl Purpose {
 /// Those of some folders that tell what their manifests are for. In production, some names are those of applications,
 /// and `overlays/test` is no input of a test.
 fn telling(folders: &str) -> impl Iterator<Item = &str> {
-    let is_application = |folder: &str| match folder.split_once('-') {
-        Some((first, last)) => [first, last].iter().any(|word| IN_APPLICATIONS.contains(word)) && first != "apps",
-        None => APPLICATIONS.contains(&folder),
-    };
     let is_of_production = move |depth, above| {
-        let mut below = folders.split('/').skip(depth + 1).skip_while(|it| matches!(*it, "envs" | "overlays"));
+        let mut below = folders.split('/').skip(depth + 1).skip_while(|it| OF_VARIANTS.contains(it));
         folders.split('/').take(depth).any(is_for_users)
-            || matches!(above, "apps" | "services") && below.next().is_some_and(is_for_users)
+            || matches!(above, "apps" | "services" | "sites") && below.next().is_some_and(is_for_users)
     };
     let all = std::iter::once("").chain(folders.split('/')).zip(folders.split('/')).enumerate();
     all.filter_map(move |(depth, (above, folder))| {
@@ -157,6 +153,19 @@ fn telling(folders: &str) -> impl Iterator<Item = &str> {
             matches!(folder, "test" | "testing") && is_listed_trial(above, folder) && !is_for_users(folders);
         (!(is_deployed || is_application(folder) && is_of_production(depth, above))).then_some(folder)
     })
+}
+
+/// Whether a name that sounds like a trial, a lesson or the past is also what an application or a site may be called, or the
+/// upkeep of a cluster.
+fn is_application(name: &str) -> bool {
+    let is_program = || name.rsplit('-').next().is_some_and(|last| PROGRAMS.contains(&last));
+    let is_of_two_words = name.split_once('-').is_some_and(|(first, last)| {
+        [first, last].iter().any(|word| IN_APPLICATIONS.contains(word)) && first != "apps"
+    });
+    APPLICATIONS.contains(&name)
+        || is_of_two_words
+        || is_program() && (name.contains("-archive-") || name.starts_with("preview-"))
+        || name.ends_with(".dev")
 }
 
 /// Whether a folder is called after manifests that others have replaced. `old-site` and `api-legacy` may well run.
@@ -223,7 +232,7 @@ fn is_on_own_machine(name: &str) -> bool {
 
 /// Whether a project is called as one that teaches: `kubernetes-workshop`, `shop-demo`, `learn-helm`.
 fn teaches(project: &str) -> bool {
-    let name = project.to_ascii_lowercase();
+    let name = BUSINESSES.iter().fold(project.to_ascii_lowercase(), |name, it| name.replace(it, "app"));
     let mut parts: Vec<&str> =
         name.split(|c: char| !c.is_ascii_alphanumeric()).filter(|part| !part.is_empty()).collect();
     // Behind a name it is a company or an institute: `acme-labs-gitops`.
@@ -433,6 +442,13 @@ mod tests {
             ("prod/deployment-link-preview.yaml", Purpose::Use),
             ("link-preview-dev/web.yaml", Purpose::Trial),
             ("prod/shop-preview/web.yaml", Purpose::Trial),
+            ("prod/preview-service/web.yaml", Purpose::Use),
+            ("prod/mail-archive-service/web.yaml", Purpose::Use),
+            ("services/archive-api/k8s/production/web.yaml", Purpose::Use),
+            ("sites/shop.dev/production/web.yaml", Purpose::Use),
+            ("envs/shop.dev/web.yaml", Purpose::Trial),
+            ("clusters/production/day2/web.yaml", Purpose::Use),
+            ("apps/e2e-encryption/web.yaml", Purpose::Use),
         ] {
             assert_eq!(Purpose::of(&Source::new(path, Vec::new(), Role::Focus)), purpose, "{path}");
         }
@@ -513,6 +529,7 @@ mod tests {
             ("01-lab-k8s", Purpose::Lesson),
             ("lab-k8s", Purpose::Lesson),
             ("k8s-homelab", Purpose::Use),
+            ("machine-learning-gitops", Purpose::Use),
         ] {
             assert_eq!(purpose(&[project]), due, "{project}");
         }

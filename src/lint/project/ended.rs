@@ -8,7 +8,7 @@ use super::Group;
 use super::company::Company;
 use super::silence::config_of;
 use super::weigh::{COSTS_DATA, is_about_us};
-use crate::cluster::Repositories;
+use crate::cluster::{Repositories, is_for_users};
 use crate::config::Date;
 use crate::finding::Severity;
 use crate::lint::File;
@@ -28,7 +28,7 @@ pub struct Question<'q> {
     /// Those that run in a project that is in use, however seldom they change: what Flux or Argo CD is told to apply, and
     /// databases, which are written once.
     pub steady: BTreeSet<&'q str>,
-    /// Those whose workloads a pipeline gives each new image: they need not change while the project does.
+    /// Those whose workloads a pipeline gives each new image, or deploys to production: they need not change while the project does.
     pub released: BTreeSet<&'q str>,
     /// Those of projects that say that they are given up.
     pub given_up: BTreeSet<&'q str>,
@@ -80,6 +80,11 @@ impl Question<'_> {
         let is_past =
             |word: Option<&str>| word.is_some_and(|word| PAST.iter().any(|past| word.eq_ignore_ascii_case(past)));
         since < self.ended || since < self.left && (is_past(words.next()) || is_past(words.next_back()))
+    }
+
+    /// Whether a file that has not changed since a day of the last year is in use nevertheless: releases went on for weeks.
+    pub fn is_still_released(&self, file: &str, since: Date, last_commit: Date) -> bool {
+        self.released.contains(file) && self.left <= since && since <= last_commit.days_before(TRIED)
     }
 
     /// The answer for a project, by the days on which its manifests changed, and that of its last commit. Without an answer
@@ -169,7 +174,14 @@ pub(super) fn settle(
             }
     };
     let is_released = |it: &Diagnostic| {
-        it.object.as_ref().zip(repositories).is_some_and(|(object, all)| all.sets_image(location(it), &object.name))
+        let is_of_production = || {
+            let mut roots = it.built.iter().flat_map(|built| &built.roots).map(|root| root.name_in_project.as_str());
+            roots.any(is_for_users)
+                || sources.get(it.finding.span.source).is_some_and(|it| is_for_users(it.within_project()))
+        };
+        it.object.as_ref().zip(repositories).is_some_and(|(object, all)| {
+            all.sets_image(location(it), &object.name) || is_of_production() && all.deploys(location(it))
+        })
     };
     let is_given_up = |file: &&str| repositories.is_some_and(|all| all.is_given_up(file));
     let question = Question {
@@ -195,13 +207,11 @@ pub(super) fn settle(
         let is_told = || worlds.is_some_and(|worlds| worlds.is_told_to_build(diagnostic.finding.span.source));
         // Where a pipeline names each new image, manifests may well stay as they were first written.
         let is_deployed = || {
-            diagnostic.severity == Severity::Error && repositories.is_some_and(|all| all.deploys(location(diagnostic)))
+            diagnostic.severity == Severity::Error
+                && *since >= question.left
+                && repositories.is_some_and(|all| all.deploys(location(diagnostic)))
         };
-        // What has been refused or has blocked for a year is missed by nobody.
-        if !has_ended
-            && *since >= question.left
-            && (diagnostic.rule.group == rule::Group::Input && is_told() || is_deployed())
-        {
+        if !has_ended && (diagnostic.rule.group == rule::Group::Input && is_told() || is_deployed()) {
             continue;
         }
         let day = since.to_string();

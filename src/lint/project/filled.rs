@@ -159,7 +159,10 @@ fn is_shelved(text: &str) -> bool {
         let opening =
             || (number == 0).then(|| sentence.trim_start_matches("deprecated").trim_start_matches([':', ' ']));
         let said = of_file.map(|(_, rest)| rest).or_else(opening);
-        said.is_some_and(|said| SAYS.iter().any(|it| said.starts_with(it)) && !said.contains(" by "))
+        said.is_some_and(|said| {
+            SAYS.iter().any(|it| said.starts_with(it))
+                && ![" by ", " directly", " manually"].iter().any(|way| said.contains(way))
+        })
     })
 }
 

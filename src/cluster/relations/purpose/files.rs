@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use foldhash::HashMap;
 
-use super::names::HOME_LABS;
+use super::names::{APPLICATIONS, HOME_LABS};
 use super::releases::Releases;
 use super::{Purpose, is_for_users, is_part_of_course, speaks_for, teaches, telling, trial_or_lesson};
 use crate::model::Object;
@@ -127,9 +127,10 @@ impl Purposes {
         std::mem::replace(&mut self.tests_included, wanted) != wanted
     }
 
-    /// What an object is for: as its file, or as its namespace.
+    /// What an object is for: as its file, or as its namespace, unless that is an application's in production.
     pub(in crate::cluster) fn of(&self, object: &Object) -> Purpose {
-        self.of_file(object.span).max(object.namespace().map_or(Purpose::Use, trial_or_lesson))
+        let tells = |namespace: &&str| !(APPLICATIONS.contains(namespace) && is_for_users(self.folder(object.span)));
+        self.of_file(object.span).max(object.namespace().filter(tells).map_or(Purpose::Use, trial_or_lesson))
     }
 
     /// What the file of a place is for.

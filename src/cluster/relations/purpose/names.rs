@@ -214,10 +214,18 @@ pub(super) const PRODUCTS: &[&str] =
     &["code-sandbox", "dev-portal", "document-preview", "file-preview", "image-preview", "link-preview", "url-preview"];
 
 /// Names of trials and lessons that applications have as well.
-pub(super) const APPLICATIONS: &[&str] = &["course", "courses", "docs", "labs", "lessons", "performance", "training"];
+pub(super) const APPLICATIONS: &[&str] =
+    &["course", "courses", "day-2", "day2", "docs", "labs", "lessons", "performance", "training"];
 
 /// The same for a half of a name: `mail-archive`, `workshop-booking`.
 pub(super) const IN_APPLICATIONS: &[&str] = &["archive", "workshop"];
+
+/// How the names of programs end.
+pub(super) const PROGRAMS: &[&str] = &["api", "server", "service", "svc", "worker"];
+
+/// What companies do, in words that sound like a lesson.
+pub(super) const BUSINESSES: &[&str] =
+    &["deep-learning", "learning-platform", "machine-learning", "training-platform", "voice-clone"];
 
 /// What environments for users are called.
 pub(super) const FOR_USERS: &[&str] = &["prod", "production", "prd", "live", "producao", "produccion"];
