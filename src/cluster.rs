@@ -95,7 +95,7 @@ pub use remedies::selector::{select_new, select_old};
 pub(crate) use remedies::updates::after_saving;
 pub(crate) use remedies::woken::woken_field;
 pub use remedies::{allow, set_here, unquoted};
-pub(crate) use signs::{Sign, values_of};
+pub(crate) use signs::{Sign, blocks_of, values_of};
 
 use crate::finding::Subject;
 use crate::hook::Hook;

@@ -151,7 +151,7 @@ pub(crate) fn values_of<'t>(key: &'t str, text: &'t str) -> impl Iterator<Item =
 }
 
 /// What follows the beginning of a key wherever that is in no comment: the rest of its line, and the lines below it.
-pub(super) fn blocks_of<'t>(key: &'t str, text: &'t str) -> impl Iterator<Item = &'t str> {
+pub(crate) fn blocks_of<'t>(key: &'t str, text: &'t str) -> impl Iterator<Item = &'t str> {
     text.match_indices(key).filter_map(move |(at, _)| {
         let column = text.get(..at)?.rsplit('\n').next().filter(|line| !line.contains('#'))?.len();
         let behind = text.get(at + key.len()..)?;

@@ -675,7 +675,9 @@ fn other_values_are_not_left_with_both_amounts() {
 fn a_new_hook_names_the_values_that_it_does_not_suit() {
     let Some((chart, write)) = begin_chart("web") else { return };
     write(".git/HEAD", "");
-    write("web/templates/web.yaml", &web_with("lifecycle: {{- toYaml .Values.lifecycle | nindent 10 }}"));
+    let grace = "      terminationGracePeriodSeconds: {{ .Values.terminationGracePeriodSeconds | default 60 }}\n      containers:";
+    let web = web_with("lifecycle: {{- toYaml .Values.lifecycle | nindent 10 }}");
+    write("web/templates/web.yaml", &web.replace("      containers:", grace));
     write("web/values.yaml", "lifecycle: {}\n");
     write("web/values-eu.yaml", "lifecycle: {preStop: {exec: {command: [/leave]}}}\n");
     write("web/values-us.yaml", "terminationGracePeriodSeconds: 5\n");

@@ -972,7 +972,7 @@ fn no_fix_breaks_values_that_another_program_gives() {
         ("skaffold.yaml", "releases:\n  - chartPath: charts/web\n    setValues: {KEY: 5}\n"),
         ("charts/web/fleet.yaml", "helm: {values: {KEY: {}}}\n"),
         ("Tiltfile", "k8s_yaml(helm('charts/web', set=['KEY.exec=x']))\n"),
-        ("devspace.yaml", "deployments: {web: {helm: {values: {KEY: {}}}}}\n"),
+        ("devspace.yaml", "deployments: {web: {helm: {chart: {path: ./charts/web}, values: {KEY: {}}}}}\n"),
         (".github/eu.yaml", "KEY: {}\n"),
         ("eu.json", "{\"KEY\": {}}\n"),
         ("envs/eu.yaml", "region: eu\nzone: a\nKEY: {}\n"),

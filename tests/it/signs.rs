@@ -600,6 +600,20 @@ fn sed_may_name_the_target_of_an_autoscaler() {
 }
 
 #[test]
+fn sed_may_name_the_pods_of_a_service() {
+    let slotted = TIDE.replace("labels: {app: tide,", "labels: {app: tide, slot: blue,");
+    let slotted = slotted.replace(
+        "{selector: {app: tide}, ports: [{port: 8080}]}",
+        "\n  ports: [{port: 8080}]\n  selector:\n    app: tide\n    slot: liveslot",
+    );
+    for (new, severity) in [("$1", "info"), ("blue", "info"), ("green", "warning")] {
+        let script = format!("sed -i s/liveslot/{new}/ k8s/tide.yaml");
+        let files = [("k8s/tide.yaml", &*slotted.replace("replicas: 1", "replicas: 3")), ("deploy.sh", &script)];
+        assert_eq!(first_finding("service-selects-nothing", &files)["severity"], severity, "{script}");
+    }
+}
+
+#[test]
 fn a_script_may_give_a_single_pod_others_in_its_own_namespace() {
     let manifests = TIDE.replace("{name: tide}", "{name: tide, namespace: production}");
     for (namespace, is_said) in [("production", true), ("load", false)] {

@@ -48,14 +48,16 @@ impl<'p> Outside<'p> {
         }
     }
 
-    /// Those that may be for a chart: it has or reads most of their keys, and they are not called after another one alone.
+    /// Those that may be for a chart: it has most of their keys, and they are not called after another one alone.
     pub(super) fn of(&self, layout: &Layout, texts: &Texts) -> Vec<PathBuf> {
         let chart = &layout.folder;
         let inner = layout.below.iter().flatten().chain(layout.dependencies.iter().map(|(alias, _)| alias));
         let mut own = top_keys(&texts.read(&chart.join("values.yaml")).unwrap_or_default());
         own.extend(inner.clone().cloned());
         for template in layout.templates.iter().filter_map(|file| texts.read(file).ok()) {
-            own.extend(values_in(&template).filter_map(|key| key.split('.').nth(2)).map(str::to_owned));
+            // Charts often read a grace period that their values do not list. Other keys are those of any chart.
+            let keys = values_in(&template).filter_map(|key| key.split('.').nth(2));
+            own.extend(keys.filter(|key| key.to_ascii_lowercase().contains("grace")).map(str::to_owned));
         }
         let names: BTreeSet<String> = inner.chain([&name_of(chart)]).map(|name| words(name)).collect();
         let is_for_other = |file: &Path| {

@@ -12,7 +12,8 @@ impl ContainerRef<'_> {
             Some(Action::Sleep { seconds }) => seconds.or(0),
             Some(Action::Exec { command }) => {
                 let words: Vec<&str> = command.iter().filter_map(Field::known).map(String::as_str).collect();
-                if waits_in_loop(&words) {
+                let has = |wanted: &str| words.iter().flat_map(|it| it.split_whitespace()).any(|word| word == wanted);
+                if (has("until") || has("while")) && has("sleep") || asks_itself_again(&words) {
                     return None;
                 }
                 let takes = hook::evaluate(&Handler::Exec { command: &words }, &|_| Variable::Opaque).duration.lower;
@@ -24,10 +25,15 @@ impl ContainerRef<'_> {
 
     /// Whether it sleeps, or waits for its own server.
     pub(in crate::cluster) fn is_held_by_hook(&self) -> bool {
+        let waits = |script: &&str| {
+            let has_word = |wanted: &str| script.split_whitespace().any(|word| word.rsplit('/').next() == Some(wanted));
+            (script.contains("until ") || script.contains("while ! ")) && names_itself(script)
+                || has_word("sleep") && !has_word("&")
+        };
         match self.post_start() {
             Some(Action::Exec { command }) => {
                 let words: Vec<&str> = command.iter().filter_map(Field::known).map(String::as_str).collect();
-                has(&words, "sleep") && !has(&words, "&") || waits_in_loop(&words) && names_itself(&words)
+                words.iter().any(waits) || asks_itself_again(&words)
             }
             action => matches!(action, Some(Action::Sleep { .. })),
         }
@@ -38,17 +44,11 @@ impl ContainerRef<'_> {
     }
 }
 
-/// Whether a command tries something again and again, by a loop or as `curl` does until a server listens.
-fn waits_in_loop(words: &[&str]) -> bool {
-    has(words, "until")
-        || has(words, "while") && (has(words, "!") || has(words, "sleep"))
-        || has(words, "--retry-connrefused")
+/// Whether `curl` tries its own container until that listens.
+fn asks_itself_again(words: &[&str]) -> bool {
+    words.iter().any(|word| word.contains("--retry-connrefused")) && words.iter().any(|word| names_itself(word))
 }
 
-fn has(words: &[&str], wanted: &str) -> bool {
-    words.iter().flat_map(|it| it.split_whitespace()).any(|word| word.rsplit('/').next() == Some(wanted))
-}
-
-fn names_itself(words: &[&str]) -> bool {
-    words.iter().any(|word| word.contains("localhost") || word.contains("127.0.0.1"))
+fn names_itself(text: &str) -> bool {
+    text.contains("localhost") || text.contains("127.0.0.1")
 }

@@ -135,9 +135,12 @@ impl ContainerRef<'_> {
     /// Source: <https://redis.io/docs/latest/develop/reference/sentinel-clients/>
     pub(in crate::cluster) fn is_sentinel(&self) -> bool {
         let words = || self.words().flatten().flat_map(str::split_whitespace);
+        // Clients have such a flag, too.
+        let is_server = self.image_name().is_some_and(|it| it.starts_with("redis") || it.starts_with("valkey"))
+            || words().any(|word| word.ends_with("redis-server") || word.ends_with("valkey-server"));
         let mut pairs = std::iter::once("exec").chain(words()).zip(words());
         pairs.any(|(before, word)| {
-            word == "--sentinel"
+            word == "--sentinel" && is_server
                 || ["-c", "exec"].contains(&before) && ["redis-sentinel", "valkey-sentinel"].contains(&word)
         })
     }

@@ -12,7 +12,7 @@ use crate::lint::worlds::world::World;
 use crate::lint::{File, locate};
 use crate::model::{Body, Field, Object};
 use crate::repair::Repair;
-use crate::source::{SourceId, Span};
+use crate::source::Span;
 use crate::words::noted;
 
 impl Carrier<'_> {
@@ -81,14 +81,11 @@ impl Carrier<'_> {
                 ["tcpSocket", "httpGet"].into_iter().find(|it| hook.contains(&format!("{it}:"))).unwrap_or("exec");
             return Some(noted(help, &format!("in `{patch}`, with `{action}: null`")));
         }
+        let Body::Workload(workload) = &object.body else { return None };
         if ["remove `rollingUpdate`", "remove the `rollingUpdate`"].iter().any(|it| help.contains(it)) {
-            let writes_to_it = |id: &SourceId| {
-                self.project.file(*id).and_then(File::whole_text).is_some_and(|it| it.contains("rollingUpdate"))
-            };
-            let patch = self.files(object.span).filter(writes_to_it).find_map(path_of)?;
+            let patch = self.files(workload.strategy.rolling.as_ref()?.block.span).find_map(path_of)?;
             return Some(format!("{help}; `{patch}` writes to that block: change that, too"));
         }
-        let Body::Workload(workload) = &object.body else { return None };
         let grace = workload.template.as_ref()?.spec.grace_period.value_place()?;
         // Findings about the grace period itself show its place.
         let grace = (help.contains(GRACE) && !help.starts_with("set ")).then_some(grace)?;

@@ -176,7 +176,11 @@ impl Project<'_> {
                     || OTHER_EDITS.iter().any(|words| help.starts_with(words))
                     || ADDING.contains(&diagnostic.rule.id))
             {
-                let heir = ADDING.contains(&diagnostic.rule.id).then(|| on_top(users, &names)).flatten();
+                let heir = match diagnostic.rule.id {
+                    "missing-pdb" => on_top(users, &names, "kind: PodDisruptionBudget"),
+                    "missing-prestop-delay" => on_top(users, &names, "preStop:"),
+                    _ => None,
+                };
                 let names = lowest(users, &names);
                 let more = names.len().saturating_sub(NAMED);
                 let names: Vec<String> = names.iter().take(NAMED).map(|name| format!("`{name}`")).collect();
@@ -275,12 +279,15 @@ fn are_all_on_top(users: &[&World], names: &BTreeSet<&str>) -> bool {
     users.iter().all(|user| named().any(|below| below.rendering.inputs.is_subset(&user.rendering.inputs)))
 }
 
-/// One of some overlays that is not among the named ones, and begins with one of these.
-fn on_top<'w>(users: &[&'w World], names: &BTreeSet<&str>) -> Option<&'w str> {
-    let (named, others): (Vec<_>, Vec<_>) =
-        users.iter().map(|it| &it.rendering).partition(|it| names.contains(it.name.as_str()));
-    let upper = others.into_iter().find(|upper| named.iter().any(|below| below.inputs.is_subset(&upper.inputs)))?;
-    Some(&upper.name)
+/// One of some overlays that begins with a named one, and adds to it something with a certain word.
+fn on_top<'w>(users: &[&'w World], names: &BTreeSet<&str>, word: &str) -> Option<&'w str> {
+    let (named, others): (Vec<&World>, Vec<&World>) =
+        users.iter().partition(|it| names.contains(it.rendering.name.as_str()));
+    let count = |world: &World| world.file.source.text.matches(word).count();
+    let adds = |upper: &&World| {
+        named.iter().any(|it| it.rendering.inputs.is_subset(&upper.rendering.inputs) && count(it) < count(upper))
+    };
+    others.into_iter().find(adds).map(|upper| upper.rendering.name.as_str())
 }
 
 /// Those of some overlays that are not built upon another one of them, and so get no change from there.

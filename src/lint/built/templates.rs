@@ -4,7 +4,7 @@ use super::carry::Carrier;
 use super::help::only_one_below;
 use super::keys;
 use super::offers::{is_for_data, is_for_probe};
-use crate::cluster::{BY_SLEEP, DEFAULT_GRACE_PERIOD, FOR_MINIMUM, GRACE, NO_MINIMUM, values_of};
+use crate::cluster::{BY_SLEEP, DEFAULT_GRACE_PERIOD, FOR_MINIMUM, GRACE, NO_MINIMUM, blocks_of, values_of};
 use crate::compose::helm::is_for_environment;
 use crate::compose::helm::{self, values_in};
 use crate::compose::places::Piece;
@@ -280,7 +280,7 @@ impl Carrier<'_> {
             );
         }
         if help.starts_with("add `lifecycle: {preStop: {sleep") && template.contains("lifecycle") {
-            return self.with_heir_of_hook(help);
+            return self.with_heir_of_hook(help, template);
         }
         let has_no_surge = |text: &str| {
             values_of("maxSurge", text).any(|it| it == "0" || it == "0%")
@@ -295,17 +295,19 @@ impl Carrier<'_> {
     }
 
     /// The same for a new hook: the API server refuses it beside another one, and in a shorter grace period.
-    fn with_heir_of_hook(&self, help: String) -> String {
+    fn with_heir_of_hook(&self, help: String, template: &str) -> String {
         let files = self.world.rendering.templates.iter().filter_map(|id| self.project.file(*id));
         let own = files
             .filter(|it| it.source.location().ends_with("/values.yaml"))
             .min_by_key(|it| it.source.location().len());
         let heir = |has_it: &dyn Fn(&str) -> bool| self.heir_of(own?, has_it);
-        let has_hook = |text: &str| {
-            text.contains("preStop") && ["exec", "httpGet"].iter().any(|it| values_of(it, text).next().is_some())
-        };
-        let is_short =
+        let has_hook = |text: &str| blocks_of("preStop", text).any(|it| it.contains("exec") || it.contains("httpGet"));
+        let has_short =
             |text: &str| values_of(GRACE, text).any(|it| it.parse().is_ok_and(|it: i64| it < DEFAULT_GRACE_PERIOD));
+        // The help has a word on one that is short here.
+        let may_be_shorter = template.contains(&format!(".Values.{GRACE}")) && !has_short(self.text());
+        let is_short =
+            |text: &str| may_be_shorter && text.lines().any(|line| line.starts_with(GRACE) && has_short(line));
         let hook = heir(&has_hook)
             .map(|file| format!("; values that give it a hook of their own, as `{file}` may, then need `sleep: null`"));
         let grace = heir(&is_short).map(|file| format!("; a short grace period, as in `{file}`, has to grow with it"));

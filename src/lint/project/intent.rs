@@ -191,7 +191,7 @@ fn has_foreign_comment(file: &File, place: Span) -> bool {
     ];
     let comment = comment_at(file, place).unwrap_or_default();
     comment.chars().filter(|letter| letter.is_alphabetic() && *letter > '\u{24f}').count() >= LETTERS_OF_A_REASON
-        || comment.split(|it: char| !it.is_alphabetic()).any(|word| LIMITING.contains(&word))
+        || comment.split_whitespace().any(|word| LIMITING.contains(&word.trim_matches(|it: char| !it.is_alphabetic())))
 }
 
 /// Rules whose fixes let two pods run at once.

@@ -136,7 +136,7 @@ pub(super) fn by_named_files(
         let untried = files.into_iter().flatten().flatten().map(|file| top.join(file)).filter_map(|file| {
             read(&file).filter(|values| !is_read(&file) || !file.starts_with(chart) && !has_keys_of(values, chart))
         });
-        effects.extend(untried.filter_map(|values| by_values(Some(name_of(chart)), &values)));
+        effects.extend(untried.filter_map(|values| by_values(Some(name_of(chart)), &without_comments(&values))));
     }
     effects
 }
@@ -195,9 +195,7 @@ pub(super) fn effects(file: &Path, text: &str, is_rendered: bool) -> Vec<Effect>
     if !may_meet_a_fix(text) && !has("eplica") {
         return effects;
     }
-    if ["Tiltfile", "devspace.yaml"].contains(&name.as_str()) && has("helm") && may_meet_a_fix(text) {
-        return vec![Effect::AnyValues];
-    }
+    effects.extend(by_workbench(&name, text));
     if has_unbuilt_patches(&name, text) && may_meet_a_fix(text) {
         return vec![Effect::Patch(words(text).map(str::to_owned).collect())];
     }
@@ -209,6 +207,29 @@ pub(super) fn effects(file: &Path, text: &str, is_rendered: bool) -> Vec<Effect>
     let by_keys = charts_in(text).filter(|_| !is_of_tasks(&name) || name.starts_with("skaffold"));
     let named = by_fleet.into_iter().chain(by_keys);
     named.filter_map(|chart| by_values(Some(chart), text)).chain(by_reference(text)).chain(effects).collect()
+}
+
+/// What Tilt or DevSpace does to the charts that it names by their paths.
+fn by_workbench(name: &str, text: &str) -> Vec<Effect> {
+    let (begin, end) = match name {
+        "Tiltfile" => ("helm(", "))"),
+        "devspace.yaml" => ("helm:", "\n\n"),
+        _ => return Vec::new(),
+    };
+    let calls = text.split(begin).skip(1).filter_map(|rest| rest.split(end).next());
+    let effect = |call: &str| {
+        let path = if name == "Tiltfile" {
+            call.split(',').next()
+        } else {
+            call.split([' ', '\n']).find(|it| it.starts_with("./"))
+        };
+        by_values(Some(folder_named(path?)?), &without_comments(call))
+    };
+    calls.filter_map(effect).collect()
+}
+
+fn without_comments(text: &str) -> String {
+    text.lines().filter_map(|line| line.split('#').next()).collect::<Vec<_>>().join("\n")
 }
 
 /// A whole budget that is no manifest: in a script, in a task of Ansible, or among the values of a release.
