@@ -10,6 +10,7 @@ mod chart_help;
 mod chart_lines;
 mod chart_registries;
 mod chart_releases;
+mod chart_takers;
 mod chart_values;
 mod charts;
 mod cli;

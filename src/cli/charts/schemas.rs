@@ -8,7 +8,7 @@ use serde_json::Value;
 
 use super::packed;
 
-const SCHEMA: &str = "values.schema.json";
+pub(super) const SCHEMA: &str = "values.schema.json";
 
 /// How much of one is read.
 const LONGEST: u64 = 16 * 1024 * 1024;

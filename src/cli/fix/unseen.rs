@@ -5,6 +5,8 @@
 //! To find them takes a walk through the whole repository, for which not every report has the time.
 
 mod effect;
+mod flux;
+mod takers;
 mod terraform;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -15,6 +17,7 @@ use ignore::WalkBuilder;
 use self::effect::{
     Effect, by_component, by_named_files, by_template, effects, is_unit_test, is_version, stray_hook, unread_patch,
 };
+use self::flux::Flux;
 use self::terraform::Terraform;
 use crate::cli::beside::read;
 use crate::cli::called::is_of_tasks;
@@ -79,7 +82,9 @@ impl<'s> Unseen<'s> {
             let is_overruled = |it: &Change| {
                 matches!(it.effect, Effect::Cluster(_)) && self.settings.of(source.location()).names_version
             };
-            let found = changes.iter().find(|it| it.effect.meets(diagnostic, charts) && !is_overruled(it));
+            let found = changes
+                .iter()
+                .find(|it| it.effect.meets(diagnostic, source.within_project(), charts) && !is_overruled(it));
             let Some(Change { file, effect }) = found else { continue };
             let finding = &mut diagnostic.finding;
             (finding.fix, finding.repair) = (None, None);
@@ -119,7 +124,7 @@ fn changes_in(top: &Path, rendered: &BTreeSet<PathBuf>, known: &BTreeSet<&Path>)
     let walk = WalkBuilder::new(top).hidden(false).filter_entry(is_open).sort_by_file_name(Ord::cmp).build();
     let files = walk.flatten().filter(|entry| entry.file_type().is_some_and(|kind| kind.is_file()));
     let path = |file: &Path| slashes(file.strip_prefix(top).unwrap_or(file)).into_owned();
-    let (mut changes, mut terraform) = (Vec::new(), Terraform::default());
+    let (mut changes, mut terraform, mut flux) = (Vec::new(), Terraform::default(), Flux::default());
     let (mut components, mut adds_components) = (Vec::new(), false);
     let charts: Vec<&Path> =
         rendered.iter().filter(|file| file.ends_with(CHART)).filter_map(|it| it.parent()).collect();
@@ -152,10 +157,15 @@ fn changes_in(top: &Path, rendered: &BTreeSet<PathBuf>, known: &BTreeSet<&Path>)
         if !is_rendered && may_meet_a_fix(&text) {
             terraform.note_values(name);
         }
+        for document in text.split("\n---").filter(|_| !is_rendered) {
+            flux.add(&file, document);
+        }
         let effects = text.split("\n---").flat_map(|document| effects(&file, document, is_rendered));
         changes.extend(effects.map(change));
     }
     changes.extend(components.into_iter().filter(|_| adds_components));
-    changes.extend(terraform.effects().into_iter().map(|(file, effect)| Change { file: path(file), effect }));
+    changes.extend(
+        terraform.effects().into_iter().chain(flux.effects()).map(|(file, effect)| Change { file: path(file), effect }),
+    );
     changes
 }

@@ -5,7 +5,7 @@ use foldhash::HashMap;
 use super::carry::Carrier;
 use super::nulls;
 use super::transformed::OUT_OF_SELECTORS;
-use crate::cluster::{BY_SLEEP, GRACE, is_kustomization};
+use crate::cluster::{BY_SLEEP, FOR_MINIMUM, GRACE, is_kustomization};
 use crate::compose::Copied;
 use crate::finding::Finding;
 use crate::lint::worlds::world::World;
@@ -35,6 +35,11 @@ impl Carrier<'_> {
         let is_counted = places.any(|it| self.is_count(self.world.origin(it)));
         let help = if is_counted { help.replacen("set `replicas: ", "set `count: ", 1) } else { help };
         let origin = self.world.origin(place);
+        if help.contains(FOR_MINIMUM) && self.remarks(place).any(|it| it.is_key() && self.is_inline_value(it.place)) {
+            return format!(
+                "{help}; if the chart has a `minAvailable` of its own, that comes back, and has to go there"
+            );
+        }
         let help = object.and_then(|it| self.with_other_layer(&help, it, place)).unwrap_or(help);
         let Some(object) = object.filter(|it| self.world.origin(it.span).source != origin.source) else { return help };
         let named = super::removed_by(&help);
@@ -91,6 +96,13 @@ impl Carrier<'_> {
         let grace = (help.contains(GRACE) && !help.starts_with("set ")).then_some(grace)?;
         let patch = path_of(self.world.origin(grace).source)?;
         Some(noted(help, &format!("`{patch}` decides about the grace period")))
+    }
+
+    /// Whether a place of the files is among the values that a kustomization gives to a chart.
+    fn is_inline_value(&self, place: Span) -> bool {
+        let before = self.project.file(place.source).and_then(|file| file.whole_text()?.get(..place.start as usize));
+        let since = before.and_then(|text| text.rsplit_once("valuesInline:"));
+        since.is_some_and(|(_, rest)| !rest.lines().skip(1).any(|line| line.starts_with(char::is_alphabetic)))
     }
 
     /// Whether a place of the files is among the labels that a kustomization gives to all.

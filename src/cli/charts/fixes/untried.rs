@@ -9,6 +9,7 @@ use serde_json::Value as Json;
 use super::Workshop;
 use super::attempts::Before;
 use crate::cli::charts::Planned;
+use crate::cli::charts::schemas::SCHEMA;
 use crate::cli::origins::CHART;
 use crate::cluster::DEFAULT_GRACE_PERIOD;
 use crate::compose::helm::{self, Difference};
@@ -30,6 +31,7 @@ impl Workshop<'_> {
         rendered: &BTreeMap<usize, Before>,
     ) -> bool {
         self.has_untried_rival(edit, diagnostic, rendered)
+            || self.meets_untried_schema(edit)
             || self.meets_values_of_users(edit, diagnostic) && self.is_for_strangers(edit)
             || edit.text.contains("preStop") && self.meets_other_branch(edit, diagnostic)
             || wants.iter().any(|want| waits_for_new_pod(want)) && may_get_host_port(self.template_of(edit, diagnostic))
@@ -85,6 +87,17 @@ impl Workshop<'_> {
         texts.any(|text| {
             rivals.iter().any(|it| text.contains(it)) || edit.text.contains("preStop") && has_short_grace(&text)
         })
+    }
+
+    /// Whether an edit of values may bring a key that a schema forbids, which Helm was told to skip.
+    fn meets_untried_schema(&self, edit: &Edit) -> bool {
+        let is_closed = |run: &Planned| {
+            let schema = self.plan.texts.read(&run.layout.folder.join(SCHEMA)).unwrap_or_default();
+            run.layout.has_open_schema() && schema.replace(' ', "").contains("\"additionalProperties\":false")
+        };
+        edit.text.contains(char::is_alphabetic)
+            && self.sources.get(edit.span.source).is_some_and(|file| !file.location().contains("/templates/"))
+            && self.runs.iter().filter_map(|run| self.plan.runs.get(*run)).any(is_closed)
     }
 
     /// Helm merges values: who sets `minAvailable`, a hook or `maxSurge: 0` would get what the API server refuses. And for a

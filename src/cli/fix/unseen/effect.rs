@@ -1,9 +1,9 @@
 //! What a file does that no build reads, by the words in it, and which fixes that may meet.
 
-use std::cell::LazyCell;
 use std::collections::BTreeSet;
 use std::path::Path;
 
+use super::takers::{by_application, by_kustomization, by_set, by_wrapper};
 use crate::cli::beside::read;
 use crate::cli::called::is_of_tasks;
 use crate::cli::charts::{are_values_for, has_keys_of};
@@ -14,6 +14,7 @@ use crate::compose::helm::Call;
 use crate::model::may_meet_a_fix;
 use crate::policy::Version;
 use crate::report::Diagnostic;
+use crate::rule::Group;
 use crate::source::folder_of;
 use crate::yaml::indentation;
 
@@ -35,6 +36,8 @@ pub(super) enum Effect {
     Budgets,
     /// It has a budget within something else, for a workload whose name is among these.
     Budget(BTreeSet<String>),
+    /// It builds the kustomization in this folder once more, beside pods or budgets that a budget there would meet.
+    SecondBuild(String),
     /// It keeps Argo CD from applying budgets, and all that comes with one.
     NoBudgets,
     /// It may give a hook to a chart, if these words have its name.
@@ -48,8 +51,8 @@ pub(super) enum Effect {
 }
 
 impl Effect {
-    /// `charts` are the names of the folders of those that the finding is in.
-    pub(super) fn meets(&self, diagnostic: &Diagnostic, charts: &[String]) -> bool {
+    /// `path` is that of the finding's file in its project, and `charts` are the names of the folders of those that it is in.
+    pub(super) fn meets(&self, diagnostic: &Diagnostic, path: &str, charts: &[String]) -> bool {
         let writes =
             |word: &str| diagnostic.finding.fix.iter().flat_map(|fix| &fix.edits).any(|it| it.text.contains(word));
         let sleeps = || writes("sleep:") || writes("\"sleep\":");
@@ -70,6 +73,7 @@ impl Effect {
                 diagnostic.rule.id == "missing-pdb"
                     && diagnostic.object.as_ref().is_some_and(|it| words.contains(&it.name))
             }
+            Self::SecondBuild(folder) => diagnostic.rule.group == Group::Budgets && Path::new(path).starts_with(folder),
             Self::Budgets | Self::NoBudgets => diagnostic.rule.id == "missing-pdb" || writes("PodDisruptionBudget"),
         }
     }
@@ -150,19 +154,8 @@ fn is_whole(text: &str) -> bool {
     ["containers:", "image:", "selector:"].iter().all(|key| text.contains(key))
 }
 
-/// What an Application does that no rendering has: one that a chart prints, or a patch of one.
-fn by_application(file: &Path, text: &str) -> Vec<Effect> {
-    let value = |key: &str| text.lines().find_map(|line| folder_named(line.trim_start().strip_prefix(key)?));
-    let (chart, values) = if text.contains("toYaml") {
-        (value("path:"), file.parent().and_then(|folder| read(&folder.with_file_name("values.yaml"))))
-    } else {
-        (value("name:").filter(|_| !text.contains("repoURL")), Some(text.to_owned()))
-    };
-    chart.zip(values).and_then(|(chart, values)| by_values(Some(chart), &values)).into_iter().collect()
-}
-
 /// What values do to the chart in a folder, or to any.
-fn by_values(chart: Option<String>, values: &str) -> Option<Effect> {
+pub(super) fn by_values(chart: Option<String>, values: &str) -> Option<Effect> {
     if may_meet_a_fix(values) {
         return Some(chart.map_or(Effect::AnyValues, Effect::Values));
     }
@@ -185,12 +178,15 @@ pub(super) fn effects(file: &Path, text: &str, is_rendered: bool) -> Vec<Effect>
         return vec![Effect::NoBudgets];
     }
     let mut effects = if has("kind: Application\n") && has("helm:") { by_application(file, text) } else { Vec::new() };
+    effects.extend(has("kind: ApplicationSet").then(|| by_set(text)).flatten());
+    effects.extend(has("helmCharts:").then(|| by_kustomization(text)).into_iter().flatten());
+    effects.extend(second_build(&name, text).map(Effect::SecondBuild));
     effects.extend(inner_budget(&name, text));
     if !is_rendered && has("--set") {
         effects.extend(commands(text).flat_map(|command| by_command(&command)));
     }
     if name == CHART {
-        return by_wrapper(file, text);
+        return by_wrapper(file, text, is_rendered);
     }
     if !may_meet_a_fix(text) && !has("eplica") {
         return effects;
@@ -232,6 +228,21 @@ fn without_comments(text: &str) -> String {
     text.lines().filter_map(|line| line.split('#').next()).collect::<Vec<_>>().join("\n")
 }
 
+/// The folder that an Application runs as a canary, or that an overlay with a word on budgets takes from a repository, which
+/// may be this very one.
+fn second_build(name: &str, text: &str) -> Option<String> {
+    let has_any = |words: [&str; 2]| words.iter().any(|word| text.contains(word));
+    let folder = if is_kustomization(name) && has_any(["pdb", "udget"]) {
+        text.lines().find_map(|line| line.split_once("?ref=")?.0.rsplit_once("//").map(|(_, folder)| folder))?
+    } else if text.contains("kind: Application\n") && has_any(["namePrefix:", "nameSuffix:"]) && text.contains("canary")
+    {
+        text.lines().find_map(|line| line.trim_start().strip_prefix("path:"))?
+    } else {
+        return None;
+    };
+    Some(folder.trim_matches([' ', '"', '\'', '.', '/']).to_owned())
+}
+
 /// A whole budget that is no manifest: in a script, in a task of Ansible, or among the values of a release.
 fn inner_budget(name: &str, text: &str) -> Option<Effect> {
     const KIND: &str = "kind: PodDisruptionBudget";
@@ -255,27 +266,6 @@ fn inner_budget(name: &str, text: &str) -> Option<Effect> {
 fn by_reference(text: &str) -> Option<Effect> {
     let chart = words(text.split_once("chartRef:")?.1.split_once("name:")?.1).next()?;
     by_values(Some(chart.to_owned()), text.split_once("values:")?.1)
-}
-
-/// What the values of a chart do to those that it takes from a registry.
-fn by_wrapper(file: &Path, recipe: &str) -> Vec<Effect> {
-    let parsed = |text: &str| serde_yaml::from_str::<serde_yaml::Value>(text).unwrap_or_default();
-    let values = LazyCell::new(|| parsed(&read(&file.with_file_name("values.yaml")).unwrap_or_default()));
-    let effect = |item: &serde_yaml::Value| {
-        let word = |key| item.get(key)?.as_str();
-        let name =
-            word("name").filter(|_| word("repository").is_some_and(|it| !it.is_empty() && !it.starts_with("file:")))?;
-        let is_rendered = file.parent().is_some_and(|it| it.ends_with(name) || it.join("charts").join(name).is_dir());
-        let own = values.get(word("alias").unwrap_or(name)).filter(|_| !is_rendered)?;
-        by_values(Some(name.to_owned()), &serde_yaml::to_string(own).ok()?)
-    };
-    parsed(recipe)
-        .get("dependencies")
-        .and_then(|it| it.as_sequence())
-        .into_iter()
-        .flatten()
-        .filter_map(effect)
-        .collect()
 }
 
 /// Whether the kinds that a project of Argo CD allows have workloads and no budgets among them.
@@ -341,7 +331,7 @@ fn by_command(command: &str) -> Vec<Effect> {
 }
 
 /// The last folder of a path; `None` where only a variable or the working directory tells.
-fn folder_named(path: &str) -> Option<String> {
+pub(super) fn folder_named(path: &str) -> Option<String> {
     let last = words(path).last().filter(|last| *last != ".")?;
     (!path.contains(['$', '}']) || path.contains(&format!("/{last}"))).then(|| last.to_owned())
 }

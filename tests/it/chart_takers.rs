@@ -1,0 +1,148 @@
+//! A chart is given values by what is not rendered with it. No fix is made that these may meet.
+
+use tempfile::TempDir;
+
+use crate::chart_help::advises;
+use crate::charts::{BUDGET_OF_WEB, WEB, begin_chart, diff, print, web_with};
+use crate::cli::{project, run};
+
+const RULE: &str = "missing-prestop-delay";
+
+/// A chart in `charts/web` whose values take a hook.
+fn chart() -> Option<(TempDir, impl Fn(&str, &str))> {
+    let (project, write) = begin_chart("charts/web")?;
+    write(".git/HEAD", "");
+    let hook = "{{- with .Values.lifecycle }}\nlifecycle: {{- toYaml . | nindent 10 }}\n{{- end }}";
+    write("charts/web/templates/web.yaml", &web_with(hook));
+    write("charts/web/values.yaml", "lifecycle: {}\n");
+    Some((project, write))
+}
+
+/// Asserts that there is no fix where `KEY` in some files is `lifecycle`, and that there is one with another key.
+#[track_caller]
+fn assert_holds_back(files: &[(&str, &str)], paths: &[&str]) {
+    for (key, is_fixed) in [("lifecycle", false), ("image", true)] {
+        let Some((project, write)) = chart() else { return };
+        for (path, text) in files {
+            write(path, &text.replace("KEY", key));
+        }
+        let said = print(project.path(), &[&["--isolated", "--diff", "--select", RULE], paths].concat());
+        assert_eq!(String::from_utf8_lossy(&said).contains("seconds: 10"), is_fixed, "{key} in {files:?}");
+    }
+}
+
+fn release(spec: &str) -> String {
+    format!("apiVersion: helm.toolkit.fluxcd.io/v2\nkind: HelmRelease\nmetadata: {{name: shop}}\nspec:\n  {spec}\n")
+}
+
+#[test]
+fn flux_gives_values_by_other_objects_than_the_release_that_names_the_chart() {
+    let named =
+        "chart:\n    spec:\n      chart: web\n      version: 2.x\n      sourceRef: {kind: HelmRepository, name: ours}";
+    let values = release("values: {KEY: {}}");
+    assert_holds_back(&[("base/shop.yaml", &release(named)), ("eu/patch.yaml", &values)], &[]);
+
+    let taker = release(&format!("{named}\n  valuesFrom: [{{kind: ConfigMap, name: more}}]"));
+    let map = "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: more}\ndata: {values.yaml: 'KEY: {}'}\n";
+    assert_holds_back(&[("apps/shop.yaml", &taker), ("apps/more.yaml", map)], &[]);
+
+    let referring = release("chartRef: {kind: OCIRepository, name: service}\n  values: {KEY: {}}");
+    let source = "apiVersion: source.toolkit.fluxcd.io/v1\nkind: OCIRepository\nmetadata: {name: service}\n\
+                  spec: {url: 'oci://registry.shop.net/charts/web'}\n";
+    assert_holds_back(&[("apps/shop.yaml", &referring), ("apps/source.yaml", source)], &[]);
+}
+
+#[test]
+fn a_chart_prints_applications_with_values() {
+    let recipe = ("root/Chart.yaml", "apiVersion: v2\nname: root\nversion: 1.0.0\n");
+    let application = |path: &str, values: &str| {
+        format!(
+            "apiVersion: argoproj.io/v1alpha1\nkind: Application\nmetadata:\n  name: {{{{ $.Release.Name }}}}\nspec:\n  source:\n    \
+             repoURL: https://git.shop.net/shop\n    path: charts/{path}\n    helm:\n      valuesObject: {values}\n"
+        )
+    };
+    assert_holds_back(&[recipe, ("root/templates/web.yaml", &application("web", "{KEY: {}}"))], &[]);
+
+    let each = application("{{ $name }}", "{{ toYaml $app.values | nindent 8 }}");
+    let all = format!("{{{{- range $name, $app := .Values.apps }}}}\n---\n{each}{{{{- end }}}}\n");
+    let values = ("root/values.yaml", "apps:\n  web: {values: {KEY: {}}}\n  mail: {values: {strategy: {}}}\n");
+    assert_holds_back(&[recipe, ("root/templates/all.yaml", &all), values], &[]);
+}
+
+#[test]
+fn a_set_of_applications_prints_values_that_nobody_knows() {
+    for (values, is_fixed) in [("{{ toYaml .values }}", false), ("name: {{ .name }}", true)] {
+        let Some((project, write)) = chart() else { return };
+        let set = format!(
+            "apiVersion: argoproj.io/v1alpha1\nkind: ApplicationSet\nmetadata: {{name: web}}\nspec:\n  template:\n    spec:\n      \
+             source:\n        path: charts/web\n        helm:\n          values: '{values}'\n"
+        );
+        write("argocd/web.tpl", &set);
+        assert_eq!(diff(project.path(), RULE).contains("seconds: 10"), is_fixed, "{values}");
+    }
+}
+
+#[test]
+fn another_chart_or_a_kustomization_takes_it() {
+    let recipe = |from: &str| {
+        format!(
+            "apiVersion: v2\nname: shop\nversion: 1.0.0\ndependencies: [{{name: web, version: 1.0.0, repository: '{from}'}}]\n"
+        )
+    };
+    let (far, near) = (recipe("oci://registry.shop.net/charts"), recipe("file://../charts/web"));
+    let values = "web: {KEY: {}}\n";
+    assert_holds_back(&[("shop/Chart.yaml", &far), ("shop/values-eu.yaml", values)], &[]);
+    assert_holds_back(&[("shop/Chart.yaml", &near), ("shop/values.yaml", values)], &["charts/web"]);
+    assert_holds_back(
+        &[("shop/Chart.yaml", &near), ("shop/values.yaml", values), ("shop/charts/web-1.0.0.tgz", "")],
+        &[],
+    );
+    let charts = "helmCharts: [{name: web, repo: 'oci://registry.shop.net/charts', valuesInline: {KEY: {}}}]\n";
+    assert_holds_back(&[("eu/kustomization.yaml", charts)], &[]);
+}
+
+#[test]
+fn a_schema_that_is_skipped_may_forbid_a_new_key() {
+    for (others, is_fixed) in [(false, false), (true, true)] {
+        let Some((project, write)) = chart() else { return };
+        let properties = r#"{"resources": {"$ref": "https://schemas.shop.invalid/resources.json"}}"#;
+        write(
+            "charts/web/values.schema.json",
+            &format!(r#"{{"properties": {properties}, "additionalProperties": {others}}}"#),
+        );
+        assert_eq!(diff(project.path(), RULE).contains("seconds: 10"), is_fixed, "{others}");
+    }
+}
+
+#[test]
+fn the_minimum_of_a_chart_comes_back_without_that_of_a_kustomization() {
+    let Some((project, write)) = chart() else { return };
+    write("charts/web/values.yaml", "minAvailable: 1\n");
+    write(
+        "charts/web/templates/budget.yaml",
+        &format!("{BUDGET_OF_WEB}  minAvailable: {{{{ .Values.minAvailable }}}}\n"),
+    );
+    let charts =
+        "helmGlobals: {chartHome: ../charts}\nhelmCharts:\n- name: web\n  valuesInline:\n    minAvailable: 3\n";
+    write("eu/kustomization.yaml", charts);
+    advises(&project, "pdb-blocks-eviction", "that comes back, and has to go there");
+}
+
+#[test]
+fn no_budget_is_added_to_a_folder_that_is_built_a_second_time() {
+    let canary = "apiVersion: argoproj.io/v1alpha1\nkind: Application\nmetadata: {name: web}\nspec:\n  source:\n    \
+                  path: FOLDER\n    kustomize: {nameSuffix: -canary}\n";
+    let overlay = "resources:\n- https://git.shop.net/shop//FOLDER?ref=main\n- pdb.yaml\n";
+    for (file, text) in [("argocd/canary.yaml", canary), ("eu/kustomization.yaml", overlay)] {
+        for (built, is_fixed) in [("web", false), ("mail", true)] {
+            let other = text.replace("FOLDER", built);
+            let folder = project(&[
+                ("web/kustomization.yaml", "resources: [web.yaml]\n"),
+                ("web/web.yaml", WEB),
+                (file, &other),
+            ]);
+            let (_, said, _) = run(&folder, &["--select", "missing-pdb", "--diff", "--unsafe-fixes"]);
+            assert_eq!(said.contains("PodDisruptionBudget"), is_fixed, "{other}");
+        }
+    }
+}
