@@ -607,6 +607,29 @@ fn the_default_of_one_pod_is_for_nobody_where_each_script_asks_for_more() {
 }
 
 #[test]
+fn a_script_may_ask_for_more_pods_beside_the_values_for_production() {
+    let Some((chart, write)) = begin_chart("web") else { return };
+    write(".git/HEAD", "");
+    write("web/values.yaml", "replicas: 1\n");
+    write("web/values-prod.yaml", "tag: 2\n");
+    let web = WEB.replace("replicas: 3", "replicas: {{ .Values.replicas }}");
+    write("web/templates/web.yaml", &web.replace("example/web:1", "'example/web:{{ .Values.tag | default 1 }}'"));
+    write("web/templates/budget.yaml", &format!("{BUDGET_OF_WEB}  minAvailable: 1\n"));
+    let release = "helm upgrade web ./web -f web/values-prod.yaml";
+    for (more, severity, is_of_production) in [
+        ("", "error", true),
+        (" --set replicas=2", "info", true),
+        (" --set replicas=2\nhelm upgrade preview ./web", "error", false),
+    ] {
+        write("deploy.sh", &format!("{release}{more}\n"));
+        let all = &report(chart.path(), &["--isolated", "--select", "pdb-blocks-eviction"])["diagnostics"];
+        let found = all.as_array().unwrap().iter().min_by_key(|it| it["severity"] != "error").unwrap();
+        assert_eq!(found["severity"], severity, "{more}");
+        assert_eq!(found["message"].as_str().unwrap().contains("values-prod.yaml"), is_of_production, "{found}");
+    }
+}
+
+#[test]
 fn a_script_may_switch_the_budget_off_by_each_of_its_files() {
     let Some((chart, write)) = begin_chart("charts/web") else { return };
     write(".git/HEAD", "");

@@ -13,10 +13,14 @@ use crate::finding::Severity;
 use crate::lint::project::Found;
 use crate::lint::worlds::world::World;
 use crate::lint::{File, Project};
+use crate::report::Root;
 use crate::source::{SourceId, Span};
 
 /// The rule that names a number of pods, and holds with any other.
 const NAMES_REPLICAS: &str = "replicas-fight-autoscaler";
+
+/// What is said of a script that leaves nothing of a finding.
+pub(super) const BY_SCRIPT: &str = "installs it with other values";
 
 /// Makes infos of what is only found with these. Errors stay where somebody may still install it so.
 pub(super) fn settle(found: &mut [Instance], worlds: &[&World], project: &Project<'_>) {
@@ -44,8 +48,9 @@ pub(super) fn settle(found: &mut [Instance], worlds: &[&World], project: &Projec
         let is_own = plain.awaits_values && file(*recipe).is_some_and(|recipe| !recipe.is_published);
         uncounted.extend((is_own && !partial.is_empty()).then_some(&*plain.name));
         if let Some((repositories, recipe)) = repositories.zip(file(*recipe)).filter(|_| is_own) {
-            let is_plain = |it: &&mut Instance| it.built.roots.iter().all(|root| root.name == plain.name);
-            for it in found.iter_mut().filter(|it| it.goes_with_more_pods).filter(is_plain) {
+            let is_unordered =
+                |root: &Root| all.iter().any(|it| it.is_chart && it.orders.is_empty() && it.name == root.name);
+            for it in found.iter_mut().filter(|it| it.goes_with_more_pods && it.built.roots.iter().all(is_unordered)) {
                 mind_scripts(it, recipe, repositories, project);
             }
         }
@@ -90,16 +95,24 @@ pub(super) fn settle(found: &mut [Instance], worlds: &[&World], project: &Projec
     }
 }
 
-/// Makes an info of what comes of a chart's own number of pods, where all scripts install it with more, or without
-/// the budget.
+/// Makes an info of what comes of a chart's number of pods, where all scripts that install it with the same values ask for
+/// more, or go without the budget. Where that holds for some values, it is only said of the others.
 fn mind_scripts(it: &mut Instance, recipe: &File, repositories: &Repositories, project: &Project<'_>) -> Option<()> {
     let finding = (it.severity() > Severity::Info).then_some(&mut it.found.1)?;
     let mut places = std::iter::once(finding.span).chain(finding.related.iter().map(|label| label.span));
     let text = |place: Span| project.file(place.source)?.whole_text();
     let pods = places.find_map(|place| keys::of_field(text(place)?, place, "replicas"))?;
     let keys = Keys { pods, switch: text(finding.span).and_then(keys::of_template) };
-    let script = changer_of(&keys, &recipe.source, repositories, &project.files())?;
-    finding.message.push_str(&format!("; `{script}` installs it with other values"));
+    let changer = |root: &Root| {
+        let values: Vec<&str> = values_of(&root.name).into_iter().flat_map(|all| all.split(" and ")).collect();
+        changer_of(&keys, &values, &recipe.source, repositories, &project.files())
+    };
+    if !it.built.roots.iter().all(|root| changer(root).is_some()) {
+        it.built.roots.retain(|root| changer(root).is_none());
+        return None;
+    }
+    let script = changer(it.built.roots.first()?)?;
+    finding.message.push_str(&format!("; `{script}` {BY_SCRIPT}"));
     finding.severity = Some(Severity::Info);
     Some(())
 }

@@ -1,5 +1,7 @@
 //! What the scripts and pipelines of a project give a chart when they call Helm themselves.
 
+use std::path::Path;
+
 use crate::cluster::Repositories;
 use crate::compose::helm::{Call, VARIABLE, counts_pods, is_recipe};
 use crate::lint::File;
@@ -15,9 +17,10 @@ pub(super) struct Keys<'k> {
 }
 
 /// One of those that install the chart of a `Chart.yaml`, if each that may do so asks for several pods, or switches the
-/// object off.
+/// object off. Only those count that have all of some `values`.
 pub(super) fn changer_of<'f>(
     keys: &Keys<'_>,
+    values: &[&str],
     recipe: &Source,
     repositories: &Repositories,
     files: &(impl Iterator<Item = &'f File> + Clone),
@@ -25,7 +28,8 @@ pub(super) fn changer_of<'f>(
     let read = |path: &str| repositories.text_of(&format!("{}/{path}", recipe.top().trim_end_matches('/')));
     let mut first = None;
     for Install { file, call, paths } in installs(recipe, repositories) {
-        if paths.is_none() && !call.is_for_any() {
+        let has = |name: &&str| call.files.iter().any(|file| Path::new(file).ends_with(name));
+        if paths.is_none() && !call.is_for_any() || !values.iter().all(has) {
             continue;
         }
         first = first.or(paths.is_some().then_some(file));

@@ -3,6 +3,7 @@
 use std::cell::LazyCell;
 use std::collections::{BTreeMap, BTreeSet};
 
+use super::defaults::BY_SCRIPT;
 use super::variants::{self, agreed, differs_in_numbers, is_one};
 use super::{ASK_FOR_BUDGET, nulls};
 use crate::cluster::{OTHER_IMAGE, is_for_users};
@@ -320,6 +321,9 @@ fn sought_by(place: Span, patches: usize) -> Label {
 /// template may print several.
 fn can_join(one: &Diagnostic, other: &Diagnostic, is_template: bool) -> bool {
     if one.object == other.object && !is_one(&one.finding.message, &other.finding.message) {
+        return false;
+    }
+    if one.finding.message.contains(BY_SCRIPT) != other.finding.message.contains(BY_SCRIPT) {
         return false;
     }
     // Of what a template prints for many, one may stop more than the others have.
