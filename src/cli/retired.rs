@@ -13,7 +13,7 @@ pub(super) fn is_given_up(top: &Path) -> bool {
 /// Whether a line says so of the whole project, and no more: by a sentence, a heading, or a tag in the title.
 fn says_so(line: &str) -> bool {
     const OVER: &[&str] = &["archived", "decommissioned", "no longer maintained", "no longer used", "retired"];
-    let line = line.to_ascii_lowercase().replace(" and ", ",");
+    let line = line.to_ascii_lowercase().replace(" and ", ",").replace(" as of ", ",");
     let clause = line.split(['.', ',', ';']).next().unwrap_or("");
     let words: Vec<&str> = clause.split(|it: char| !it.is_alphanumeric()).filter(|it| !it.is_empty()).collect();
     let said = match words.as_slice() {
@@ -47,6 +47,7 @@ mod tests {
             ("This repository holds some charts that are no longer maintained.", false),
             ("This repository is archived nightly.", false),
             ("This project is now archived.", true),
+            ("**THIS PROJECT IS ARCHIVED AS OF MAY 2025**", true),
             ("This repository will remain **read-only**; releases are elsewhere.", true),
             ("This repository is read-only.", false),
             ("# Search of archived mail", false),

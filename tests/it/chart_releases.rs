@@ -389,7 +389,10 @@ fn a_switch_for_more_than_a_probe_is_not_proposed() {
         write("charts/web/templates/web.yaml", &web_with(&probe.replace("KEY", key)));
         write("charts/web/values.yaml", &format!("{key}: false\npdb: {{}}\n"));
         let report = report(project.path(), &["--isolated", "--select", "missing-readiness-probe"]);
-        assert_eq!(report["diagnostics"][0]["help"].as_str().unwrap().contains(key), is_proposed);
+        let help = report["diagnostics"][0]["help"].as_str().unwrap();
+        let words =
+            if is_proposed { "try the one that the chart has" } else { "(not beside the chart's own: `clustered`" };
+        assert!(help.contains(words) && help.starts_with("add ") != is_proposed, "{help}");
     }
 }
 

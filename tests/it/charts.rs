@@ -715,6 +715,32 @@ fn a_hook_that_nobody_can_add_to_a_packed_chart_is_an_info() {
 }
 
 #[test]
+fn no_key_is_named_that_renames_all_objects_of_a_packed_chart() {
+    for (key, is_named) in [("claim", true), ("nameOverride", false)] {
+        let Some((project, write)) = begin_chart("source") else { return };
+        let name = format!("{{{{ .Values.{key} }}}}");
+        let volume = format!(
+            "      volumes:\n      - name: data\n        persistentVolumeClaim:\n          claimName: {name}\n      containers:"
+        );
+        write(
+            "source/templates/web.yaml",
+            &web_with("volumeMounts: [{name: data, mountPath: /data}]").replace("      containers:", &volume),
+        );
+        write(
+            "source/templates/claim.yaml",
+            &format!(
+                "apiVersion: v1\nkind: PersistentVolumeClaim\nmetadata:\n  name: {name}\nspec: {{accessModes: [ReadWriteOnce]}}\n"
+            ),
+        );
+        write("source/values.yaml", &format!("{key}: files\n"));
+        pack_source(&project, &write);
+        let found =
+            report(project.path(), &["--isolated", "--select=rwo-volume-blocks-surge"])["diagnostics"][0].to_string();
+        assert!(found.contains("share claim") && found.contains("in the values changes") == is_named, "{found}");
+    }
+}
+
+#[test]
 fn what_is_in_a_packed_chart_is_named_by_its_field() {
     let Some((project, write)) = begin_chart("source") else { return };
     write("source/templates/web.yaml", &served("  replicas: 1\n"));

@@ -110,6 +110,7 @@ impl Cluster<'_> {
             "evict",
             "build",
             "builds",
+            "pull",
             "task",
             "tasks",
             "session",

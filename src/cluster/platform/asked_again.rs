@@ -21,7 +21,8 @@ impl Cluster<'_> {
             && !self.is_never_two(container.workload)
             && routes.peek().is_some()
             && routes.all(|route| {
-                class_of(route) == Some("nginx") && route.object.metadata.annotations.value(AGAIN) != Some("off")
+                class_of(route).is_some_and(|class| class.contains("nginx"))
+                    && route.object.metadata.annotations.value(AGAIN) != Some("off")
             })
             && self.is_upon(container, |name| GRACEFUL.contains(&name))
             && self.application_behind(container).is_none()

@@ -318,7 +318,7 @@ impl Cluster<'_> {
     }
 
     /// The regular containers that may listen on a number that none declares: those that are probed on it, else those
-    /// that declare no port at all and are not known to look after another one. A container that is alone is the one,
+    /// that declare no port at all and are not known to look after another one or to listen elsewhere. A container that is alone is the one,
     /// unless its proxy's ports are injected.
     fn undeclared_targets<'c>(
         &'c self,
@@ -335,7 +335,9 @@ impl Cluster<'_> {
         regular().filter(move |container| match &target {
             Some(target) if probed => probes(*container, target),
             Some(_) if alone => !is_gateway_proxy(container.container),
-            Some(_) => container.ports.is_empty() && !is_sidecar(container.container),
+            Some(target) => {
+                container.ports.is_empty() && !is_sidecar(container.container) && !binds_another(*container, target)
+            }
             None => false,
         })
     }
@@ -414,4 +416,15 @@ pub(super) fn declared<'c>(container: ContainerRef<'c>, port: &ServicePort) -> i
     let target = port.target_port();
     let is_target = move |declared: &&ContainerPort| target.as_ref().is_some_and(|target| is_port(declared, target));
     container.container.ports.iter().filter(fits).filter(is_target)
+}
+
+/// Whether a container is told to listen on another port, and hears nothing of this one.
+fn binds_another(container: ContainerRef<'_>, port: &PortRef) -> bool {
+    const OPTIONS: &[&str] =
+        &["--addr", "--bind", "--bind-addr", "--listen", "--listen-addr", "--listen-address", "--port"];
+    let PortRef::Number(number) = port else { return false };
+    let is_port = |address: &str| address.rsplit(':').next().is_some_and(|it| it.parse::<u16>().is_ok());
+    let values = container.env.iter().filter_map(|it| it.value.as_deref());
+    OPTIONS.iter().any(|it| container.option(it).is_some_and(is_port))
+        && !container.words().flatten().chain(values).any(|word| word.contains(&number.to_string()))
 }

@@ -165,7 +165,7 @@ fn is_application(name: &str) -> bool {
     APPLICATIONS.contains(&name)
         || is_of_two_words
         || is_program() && (name.contains("-archive-") || name.starts_with("preview-"))
-        || name.ends_with(".dev")
+        || name.rsplit_once('.').is_some_and(|(_, last)| last == "dev")
 }
 
 /// Whether a folder is called after manifests that others have replaced. `old-site` and `api-legacy` may well run.

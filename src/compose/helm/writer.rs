@@ -174,7 +174,7 @@ impl Writer<'_, '_> {
     }
 
     /// A value from a template that nobody can edit here is decided where somebody sets its key. Else the key is named where
-    /// its chart is asked for.
+    /// its chart is asked for, unless it renames all objects: Helm would delete the old ones, claims too.
     fn push_packed(&self, range: Range<u32>, path: &[(usize, At)], scalar: Option<&str>, out: &mut Rendering) {
         let is_wanted = |wanted: &Range<u32>| wanted.start <= range.start && wanted.end == range.end;
         let Some(printed) = scalar.filter(|_| self.wanted.iter().any(is_wanted)) else { return };
@@ -185,7 +185,7 @@ impl Writer<'_, '_> {
             // Its key has no place, so what is about both stays where the chart is asked for.
             out.remarks.push(Remark { start: range.start, end: range.end, place, message: format!("set by `{name}`") });
             out.places.push(range, place, false);
-        } else if let Some(place) = self.placer.chart.asks_for(&self.below) {
+        } else if let Some(place) = self.placer.chart.asks_for(&self.below).filter(|_| !name.ends_with("ameOverride")) {
             let (start, end) = (range.start, range.end);
             out.remarks.push(Remark {
                 start,

@@ -105,10 +105,11 @@ impl Carrier<'_> {
             "quorum-even-replicas" if template.contains("until ") && help.contains("members first") => {
                 help.replacen("members first", "members first, unless the template makes that from the number", 1)
             }
-            "missing-readiness-probe" => match switch.filter(|it| is_for_probe(&it.message)) {
-                Some(it) => {
+            "missing-readiness-probe" => match switch {
+                Some(it) if is_for_probe(&it.message) => {
                     format!("try the one that the chart has, which may be off for a reason: {}; or {help}", it.message)
                 }
+                Some(it) => noted(&help, &format!("not beside the chart's own: {}", it.message)),
                 None => help,
             },
             "missing-prestop-delay" => match switch {

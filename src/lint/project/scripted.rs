@@ -200,7 +200,7 @@ fn needs_one_object(repair: &Repair, repositories: &Repositories, source: &Sourc
     };
     let takes_it = |line: &str| line.split(['|', ';', '&']).any(is_for_pods) || is_for_all(line);
     let script = repositories.script_with(source.location(), takes_it)?;
-    Some(format!("; in a file of its own: `{script}` takes this one for the workload alone"))
+    Some(format!("; in a file of its own, to be applied as well: `{script}` takes this one for the workload alone"))
 }
 
 /// `sed` says nothing where it does not find a line any more. A pattern in place of the value finds any.
