@@ -619,6 +619,7 @@ fn a_script_may_ask_for_more_pods_beside_the_values_for_production() {
     for (more, severity, is_of_production) in [
         ("", "error", true),
         (" --set replicas=2", "info", true),
+        (" --set replicas=2\nhelm upgrade web ./web -f web/values-$STAGE.yaml", "error", true),
         (" --set replicas=2\nhelm upgrade preview ./web", "error", false),
     ] {
         write("deploy.sh", &format!("{release}{more}\n"));

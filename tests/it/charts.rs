@@ -1030,6 +1030,13 @@ fn no_fix_breaks_values_whose_keys_only_a_template_has() {
         write("envs/dev.yaml", &format!("grace: {seconds}\n"));
         assert_eq!(diff(project.path(), "missing-prestop-delay").contains("seconds: 10"), is_fixed, "{seconds}");
     }
+    write("envs/dev.yaml", "");
+    let strategy = "  strategy: {type: {{ .Values.strategy | default \"RollingUpdate\" }} }\n  template:";
+    write("web/templates/web.yaml", &web_with(HOOK).replace("  template:", strategy));
+    for (file, is_fixed) in [("mail-values.yaml", true), ("web-values.yaml", false)] {
+        write(file, "strategy: Recreate\n");
+        assert_eq!(diff(project.path(), "missing-prestop-delay").contains("seconds: 10"), is_fixed, "{file}");
+    }
 }
 
 #[test]

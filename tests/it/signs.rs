@@ -606,8 +606,8 @@ fn sed_may_name_the_pods_of_a_service() {
         "{selector: {app: tide}, ports: [{port: 8080}]}",
         "\n  ports: [{port: 8080}]\n  selector:\n    app: tide\n    slot: liveslot",
     );
-    for (new, severity) in [("$1", "info"), ("blue", "info"), ("green", "warning")] {
-        let script = format!("sed -i s/liveslot/{new}/ k8s/tide.yaml");
+    for (sought, severity) in [("liveslot", "info"), ("version", "warning")] {
+        let script = format!("sed -i s/{sought}/$1/ k8s/tide.yaml");
         let files = [("k8s/tide.yaml", &*slotted.replace("replicas: 1", "replicas: 3")), ("deploy.sh", &script)];
         assert_eq!(first_finding("service-selects-nothing", &files)["severity"], severity, "{script}");
     }

@@ -54,20 +54,22 @@ impl<'p> Outside<'p> {
         let inner = layout.below.iter().flatten().chain(layout.dependencies.iter().map(|(alias, _)| alias));
         let mut own = top_keys(&texts.read(&chart.join("values.yaml")).unwrap_or_default());
         own.extend(inner.clone().cloned());
+        // Templates read keys that the values do not list. But for a grace period, these are the keys of any chart.
+        let mut read = own.clone();
         for template in layout.templates.iter().filter_map(|file| texts.read(file).ok()) {
-            // Charts often read a grace period that their values do not list. Other keys are those of any chart.
-            let keys = values_in(&template).filter_map(|key| key.split('.').nth(2));
-            own.extend(keys.filter(|key| key.to_ascii_lowercase().contains("grace")).map(str::to_owned));
+            read.extend(values_in(&template).filter_map(|key| key.split('.').nth(2)).map(str::to_owned));
         }
+        own.extend(read.iter().filter(|key| key.to_ascii_lowercase().contains("grace")).cloned());
         let names: BTreeSet<String> = inner.chain([&name_of(chart)]).map(|name| words(name)).collect();
+        let way = |file: &Path| -> Vec<String> {
+            file.iter().skip(in_common(file, chart)).map(|it| words(&it.to_string_lossy())).collect()
+        };
+        let is_named = |file: &Path| way(file).iter().any(|step| names.iter().any(|name| step.contains(name)));
         let is_for_other = |file: &Path| {
-            let way: Vec<String> =
-                file.iter().skip(in_common(file, chart)).map(|it| words(&it.to_string_lossy())).collect();
-            !names.iter().any(|name| way.iter().any(|step| step.contains(name)))
-                && self.charts.iter().any(|other| way.iter().any(|step| is_called(step, other)))
+            !is_named(file) && way(file).iter().any(|step| self.charts.iter().any(|other| is_called(step, other)))
         };
         let is_for_it = |(file, keys): &&(&Path, BTreeSet<String>)| {
-            has_most(&own, keys)
+            (has_most(&own, keys) || has_most(&read, keys) && is_named(file))
                 && file.ancestors().find(|it| self.folders.contains(it)).is_none_or(|folder| folder == chart)
                 && !is_for_other(file)
         };

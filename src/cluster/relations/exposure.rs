@@ -332,12 +332,13 @@ impl Cluster<'_> {
         });
         let probed = target.as_ref().is_some_and(|target| regular().any(|container| probes(container, target)));
         let alone = regular().nth(1).is_none();
+        let may_be = |container: &ContainerRef<'_>| container.ports.is_empty() && !is_sidecar(container.container);
+        let is_only = move || self.containers(workload).filter(may_be).nth(1).is_none();
         regular().filter(move |container| match &target {
             Some(target) if probed => probes(*container, target),
             Some(_) if alone => !is_gateway_proxy(container.container),
-            Some(target) => {
-                container.ports.is_empty() && !is_sidecar(container.container) && !binds_another(*container, target)
-            }
+            // That one of several listens elsewhere says nothing of the others.
+            Some(target) => may_be(container) && !(binds_another(*container, target) && is_only()),
             None => false,
         })
     }

@@ -92,7 +92,7 @@ impl Purpose {
     pub(in crate::cluster) fn of_folder(folder: &str) -> Self {
         let folder = folder.to_ascii_lowercase();
         let is_test_data = || OF_TEST_DATA.contains(&folder.replace(['-', '_'], "").as_str());
-        let is_end_to_end = || folder.split(['-', '_']).any(|part| part == "e2e") && !folder.contains("encrypt");
+        let is_end_to_end = || folder.split(['-', '_']).any(|part| part == "e2e") && !folder.contains("e2e-encrypt");
         let has_tests =
             folder.rsplit_once(['-', '_']).is_some_and(|(what, last)| last == "tests" && TESTED.contains(&what))
                 || folder.rsplit_once('.').is_some_and(|(_, last)| last == "tests");

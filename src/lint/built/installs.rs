@@ -17,7 +17,7 @@ pub(super) struct Keys<'k> {
 }
 
 /// One of those that install the chart of a `Chart.yaml`, if each that may do so asks for several pods, or switches the
-/// object off. Only those count that have all of some `values`.
+/// object off. Only those count that may have all of some `values`.
 pub(super) fn changer_of<'f>(
     keys: &Keys<'_>,
     values: &[&str],
@@ -28,7 +28,8 @@ pub(super) fn changer_of<'f>(
     let read = |path: &str| repositories.text_of(&format!("{}/{path}", recipe.top().trim_end_matches('/')));
     let mut first = None;
     for Install { file, call, paths } in installs(recipe, repositories) {
-        let has = |name: &&str| call.files.iter().any(|file| Path::new(file).ends_with(name));
+        let has =
+            |name: &&str| call.files.iter().any(|file| file.contains(VARIABLE) || Path::new(file).ends_with(name));
         if paths.is_none() && !call.is_for_any() || !values.iter().all(has) {
             continue;
         }

@@ -19,6 +19,8 @@ pub(super) fn settle(diagnostics: &mut [Diagnostic], repositories: &Repositories
         let Finding { span, message, related, .. } = &diagnostic.finding;
         let Some(file @ File { source, .. }) = file_at(*span) else { continue };
         let by_word = |fault: &str| replacer_of(fault, *span, source, repositories);
+        let by_value =
+            || word_at(*span, source).and_then(|word| replacer(source, repositories, |(old, _)| old == word));
         let reason = match diagnostic.rule.id {
             "single-replica" => scaler_of(*span, file, repositories),
             "missing-prestop-delay" if message.starts_with("`sleep` refuses") => by_word(message),
@@ -26,15 +28,9 @@ pub(super) fn settle(diagnostics: &mut [Diagnostic], repositories: &Repositories
                 let name = message.split_once("there is no ").and_then(|(_, target)| target.split('`').nth(1));
                 name.and_then(|name| replacer(source, repositories, |(old, _)| old == name))
             }
-            "service-selects-nothing" => {
-                let may_fit = |new: &str| new.contains('$') || message.contains(&format!(": {new}`"));
-                word_at(*span, source)
-                    .and_then(|word| replacer(source, repositories, |(old, new)| old == word && may_fit(new)))
-            }
+            "service-selects-nothing" => by_value(),
             _ if diagnostic.severity != Severity::Error => None,
-            "pdb-rejected" | "probe-port-name-unknown" | "update-strategy-rejected" => {
-                word_at(*span, source).and_then(|word| replacer(source, repositories, |(old, _)| old == word))
-            }
+            "pdb-rejected" | "probe-port-name-unknown" | "update-strategy-rejected" => by_value(),
             // A refusal may stand at the name of an object, whatever it is about.
             "object-rejected" => {
                 message.split_once(": ").and_then(|it| by_word(it.1)).or_else(|| patcher_of(source, repositories))

@@ -205,23 +205,11 @@ pub(super) fn effects(file: &Path, text: &str, is_rendered: bool) -> Vec<Effect>
     named.filter_map(|chart| by_values(Some(chart), text)).chain(by_reference(text)).chain(effects).collect()
 }
 
-/// What Tilt or DevSpace does to the charts that it names by their paths.
+/// What Tilt or DevSpace does to the charts that its file names anywhere.
 fn by_workbench(name: &str, text: &str) -> Vec<Effect> {
-    let (begin, end) = match name {
-        "Tiltfile" => ("helm(", "))"),
-        "devspace.yaml" => ("helm:", "\n\n"),
-        _ => return Vec::new(),
-    };
-    let calls = text.split(begin).skip(1).filter_map(|rest| rest.split(end).next());
-    let effect = |call: &str| {
-        let path = if name == "Tiltfile" {
-            call.split(',').next()
-        } else {
-            call.split([' ', '\n']).find(|it| it.starts_with("./"))
-        };
-        by_values(Some(folder_named(path?)?), &without_comments(call))
-    };
-    calls.filter_map(effect).collect()
+    let is_one = ["Tiltfile", "devspace.yaml"].contains(&name) && text.contains("helm");
+    let text = is_one.then(|| without_comments(text)).filter(|text| may_meet_a_fix(text)).unwrap_or_default();
+    words(&text).collect::<BTreeSet<_>>().into_iter().map(|word| Effect::Values(word.to_owned())).collect()
 }
 
 fn without_comments(text: &str) -> String {
@@ -240,7 +228,7 @@ fn second_build(name: &str, text: &str) -> Option<String> {
     } else {
         return None;
     };
-    Some(folder.trim_matches([' ', '"', '\'', '.', '/']).to_owned())
+    Some(folder.trim_matches([' ', '"', '\'', '.', '/']).to_owned()).filter(|folder| !folder.is_empty())
 }
 
 /// A whole budget that is no manifest: in a script, in a task of Ansible, or among the values of a release.

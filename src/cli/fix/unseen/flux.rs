@@ -1,6 +1,7 @@
 //! The values that Flux gives a chart from a registry by other objects than the release that names it: by a patch, by a
 //! ConfigMap, or by a release that only names a source.
 
+use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
 use serde_yaml::Value;
@@ -65,7 +66,9 @@ impl Flux {
                 let by_source = || self.sources.iter().find(|(name, _)| release.source.as_ref() == Some(name));
                 release.chart.as_ref().or_else(|| by_source().map(|(_, chart)| chart))
             });
-            charts.filter_map(move |chart| Some((file.as_path(), by_values(Some(chart.clone()), values)?)))
+            // Each of many clusters may have the same release.
+            let charts: BTreeSet<&String> = charts.collect();
+            charts.into_iter().filter_map(move |chart| Some((file.as_path(), by_values(Some(chart.clone()), values)?)))
         })
     }
 }

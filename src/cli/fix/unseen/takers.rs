@@ -80,7 +80,9 @@ fn by_entries(values: &Value, levels: usize) -> Vec<Effect> {
     for (key, entry) in keyed.chain(listed) {
         let names = ["name", "path"].into_iter().filter_map(|key| entry.get(key)?.as_str()).chain(key);
         effects.extend(names.filter_map(|name| given(&folder_named(name)?, entry)));
-        effects.extend(by_entries(entry, levels));
+        if entry.get("chart").is_none() {
+            effects.extend(by_entries(entry, levels));
+        }
     }
     effects
 }
