@@ -31,6 +31,7 @@ use self::given::Given;
 use self::layout::Layout;
 pub(super) use self::layout::Recipe;
 pub(super) use self::outside::{are_values_for, has_keys_of};
+pub(super) use self::packed::is_packed;
 use self::run::Run;
 pub(super) use self::texts::Texts;
 use super::discover::{Found, Input};

@@ -224,7 +224,6 @@ impl Layout {
             .filter_map(|folder| Recipe::read(&folder).map(|recipe| (folder, recipe)))
             .collect();
         if below.is_empty() {
-            let is_packed = |file: &PathBuf| file.extension().is_some_and(|extension| extension == "tgz");
             // Of a chart that is there in both ways Helm takes either, by chance. People edit the folder.
             let is_open = |file: &PathBuf| {
                 let name = crate::cli::paths::name_of(file);
@@ -232,7 +231,7 @@ impl Layout {
                 versions.any(|version| version.trim_start_matches('v').starts_with(|it: char| it.is_ascii_digit()))
             };
             (self.unpacked, self.packed) =
-                files_in(&folder.join("charts")).into_iter().filter(is_packed).partition(is_open);
+                files_in(&folder.join("charts")).into_iter().filter(|file| packed::is_packed(file)).partition(is_open);
             for dependency in &recipe.dependencies {
                 let is_there = |(_, inner): &(PathBuf, Recipe)| inner.name == dependency.name;
                 let packed = self.packed.iter().any(|file| {

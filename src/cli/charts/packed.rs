@@ -35,3 +35,8 @@ pub(super) fn unpack(archive: &Path, to: &Path) -> io::Result<PathBuf> {
     }
     chart.ok_or_else(|| io::Error::other("it is empty"))
 }
+
+/// Whether a file is called as a packed chart is.
+pub(in crate::cli) fn is_packed(path: &Path) -> bool {
+    path.extension().is_some_and(|extension| extension == "tgz")
+}

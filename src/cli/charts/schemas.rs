@@ -6,7 +6,7 @@ use std::path::Path;
 
 use serde_json::Value;
 
-use super::packed;
+use super::packed::{self, is_packed};
 
 pub(super) const SCHEMA: &str = "values.schema.json";
 
@@ -22,10 +22,6 @@ pub(super) fn refer_outside(chart: &Path, levels: usize) -> bool {
             let in_packed = || File::open(&path).and_then(|mut file| in_archive(&mut file, levels)).unwrap_or(true);
             if path.is_dir() { refer_outside(&path, levels) } else { is_packed(&path) && in_packed() }
         })
-}
-
-fn is_packed(path: &Path) -> bool {
-    path.extension().is_some_and(|extension| extension == "tgz")
 }
 
 fn in_archive(archive: &mut dyn Read, levels: usize) -> io::Result<bool> {

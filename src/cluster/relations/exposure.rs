@@ -318,8 +318,8 @@ impl Cluster<'_> {
     }
 
     /// The regular containers that may listen on a number that none declares: those that are probed on it, else those
-    /// that declare no port at all and are not known to look after another one or to listen elsewhere. A container that is alone is the one,
-    /// unless its proxy's ports are injected.
+    /// that declare no port at all and are not known to look after another one, unless the only such one listens
+    /// elsewhere. A container that is alone is the one, unless its proxy's ports are injected.
     fn undeclared_targets<'c>(
         &'c self,
         port: &ServicePort,

@@ -107,11 +107,13 @@ fn mind_scripts(it: &mut Instance, recipe: &File, repositories: &Repositories, p
         let values: Vec<&str> = values_of(&root.name).into_iter().flat_map(|all| all.split(" and ")).collect();
         changer_of(&keys, &values, &recipe.source, repositories, &project.files())
     };
-    if !it.built.roots.iter().all(|root| changer(root).is_some()) {
-        it.built.roots.retain(|root| changer(root).is_none());
+    let scripts: Vec<Option<String>> = it.built.roots.iter().map(changer).collect();
+    if scripts.contains(&None) {
+        let mut is_left = scripts.iter().map(Option::is_none);
+        it.built.roots.retain(|_| is_left.next() == Some(true));
         return None;
     }
-    let script = changer(it.built.roots.first()?)?;
+    let script = scripts.into_iter().next()??;
     finding.message.push_str(&format!("; `{script}` {BY_SCRIPT}"));
     finding.severity = Some(Severity::Info);
     Some(())

@@ -92,8 +92,8 @@ impl Workshop<'_> {
     /// Whether an edit of values may bring a key that a schema forbids, which Helm was told to skip.
     fn meets_untried_schema(&self, edit: &Edit) -> bool {
         let is_closed = |run: &Planned| {
-            let schema = self.plan.texts.read(&run.layout.folder.join(SCHEMA)).unwrap_or_default();
-            run.layout.has_open_schema() && schema.replace(' ', "").contains("\"additionalProperties\":false")
+            let schema = || self.plan.texts.read(&run.layout.folder.join(SCHEMA)).unwrap_or_default();
+            run.layout.has_open_schema() && schema().replace(' ', "").contains("\"additionalProperties\":false")
         };
         edit.text.contains(char::is_alphabetic)
             && self.sources.get(edit.span.source).is_some_and(|file| !file.location().contains("/templates/"))

@@ -8,6 +8,7 @@ use serde_yaml::Value;
 
 use super::effect::{Effect, by_values, folder_named};
 use crate::cli::beside::read;
+use crate::cli::charts::is_packed;
 use crate::cli::paths::name_of;
 
 /// What the values of a chart do to those that it takes from a registry or as a packed copy; and to those beside it, unless
@@ -19,9 +20,9 @@ pub(super) fn by_wrapper(file: &Path, recipe: &str, is_rendered: bool) -> Vec<Ef
     let unseen = items(&recipe, "dependencies").filter_map(|item| {
         let word = |key| item.get(key)?.as_str();
         let (name, repository) = (word("name")?, word("repository").filter(|it| !it.is_empty())?);
-        let is_packed = |it: String| it.starts_with(&format!("{name}-")) && it.rsplit('.').next() == Some("tgz");
+        let is_copy = |it: String| it.starts_with(&format!("{name}-")) && is_packed(Path::new(&it));
         let is_seen = if repository.starts_with("file:") {
-            is_rendered && !names_in(&folder.join("charts")).any(is_packed)
+            is_rendered && !names_in(&folder.join("charts")).any(is_copy)
         } else {
             folder.ends_with(name) || folder.join("charts").join(name).is_dir()
         };
