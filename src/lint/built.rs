@@ -9,6 +9,7 @@ mod fitting;
 mod help;
 mod installs;
 mod keys;
+mod lost_null;
 mod merge;
 mod offers;
 mod plain;
@@ -80,7 +81,7 @@ impl Project<'_> {
         evidence: &Evidence<'_>,
     ) -> Vec<Instance> {
         // Overlays often come to the same text, which is then looked at once for all that are applied alike.
-        let appliers = self.worlds.map_or(&[][..], |worlds| Applier::unless_usual(&worlds.appliers));
+        let appliers = self.worlds.map_or(&[][..], |worlds| Applier::unless_usual(&worlds.syncers));
         let keeps = |world: &World| {
             !appliers.is_empty() && world.file.objects.iter().any(|object| keep_built(appliers, world, object))
         };
@@ -187,13 +188,13 @@ impl Project<'_> {
                 project.cluster.expect(&files.flat_map(|file| &file.objects).collect::<Vec<_>>());
             }
             let is_looked_up = alike.iter().all(|world| self.looks_up_scale(world));
-            let appliers = Applier::unless_usual(&worlds.appliers);
+            let appliers = Applier::unless_usual(&worlds.syncers);
             let keep = |object: &Object| is_looked_up || alike.iter().all(|world| keep_built(appliers, world, object));
             project.cluster.leave_scales(keep);
             let syncs =
-                LazyCell::new(|| alike.iter().flat_map(|it| syncs_built(&worlds.appliers, it)).collect::<Vec<_>>());
+                LazyCell::new(|| alike.iter().flat_map(|it| syncs_built(&worlds.syncers, it)).collect::<Vec<_>>());
             project.cluster.sync_as(appliers.is_empty(), |object| match self.file(first.origin(object.span).source) {
-                Some(file) if syncs.is_empty() => syncs_gathered(&worlds.appliers, first, file),
+                Some(file) if syncs.is_empty() => syncs_gathered(&worlds.syncers, first, file),
                 _ => syncs.clone(),
             });
         }
@@ -295,7 +296,7 @@ impl Project<'_> {
         if alike.iter().all(|world| worlds.is_by_flux(world)) {
             return dropped::by_flux(finding, object);
         }
-        let syncs: Vec<_> = alike.iter().map(|world| syncs_built(&worlds.appliers, world)).collect();
+        let syncs: Vec<_> = alike.iter().map(|world| syncs_built(&worlds.syncers, world)).collect();
         if syncs.iter().all(|syncs| !syncs.is_empty()) {
             dropped::by_argo_cd(finding, object, &syncs.concat());
         }

@@ -165,7 +165,7 @@ impl<'f> Project<'f> {
             let folder = |id: SourceId| by_id.get(id.0 as usize)?.map(|file| folder_of(file.source.location()));
             cluster.put_aside(|id| folder(id).is_some_and(|folder| worlds.is_left_over(folder)));
         }
-        let appliers = worlds.map_or(&[][..], |worlds| &worlds.appliers);
+        let appliers = worlds.map_or(&[][..], |worlds| &worlds.syncers);
         let folder =
             |object: &Object| by_id.get(object.span.source.0 as usize)?.map(|file| folder_of(file.source.location()));
         if let Some(worlds) = worlds.filter(|_| cluster.is_for_flux()) {
@@ -358,7 +358,7 @@ impl<'f> Project<'f> {
         if worlds.is_written_for_flux(folder) {
             dropped::by_flux(finding, object);
         } else {
-            dropped::by_argo_cd(finding, object, &syncs_written(&worlds.appliers, folder));
+            dropped::by_argo_cd(finding, object, &syncs_written(&worlds.syncers, folder));
         }
     }
 

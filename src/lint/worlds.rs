@@ -17,6 +17,7 @@ pub(super) mod orders;
 mod partners;
 pub(super) mod paths;
 mod pattern;
+mod printed;
 pub(super) mod sets;
 pub(super) mod world;
 
@@ -76,6 +77,8 @@ pub struct Worlds {
     told: BTreeSet<SourceId>,
     /// What is applied then.
     pub(super) appliers: Vec<Applier>,
+    /// The same, and the Applications that charts print: all that tells in which way.
+    pub(super) syncers: Vec<Applier>,
     /// The folders that Flux applies.
     by_flux: BTreeSet<String>,
     /// Whether it may apply any other one, too.

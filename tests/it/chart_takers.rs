@@ -3,7 +3,7 @@
 use tempfile::TempDir;
 
 use crate::chart_help::advises;
-use crate::charts::{BUDGET_OF_WEB, WEB, begin_chart, diff, print, web_with};
+use crate::charts::{BUDGET_OF_WEB, WEB, begin_chart, diff, print, report, web_with};
 use crate::cli::{project, run};
 
 const RULE: &str = "missing-prestop-delay";
@@ -144,5 +144,73 @@ fn no_budget_is_added_to_a_folder_that_is_built_a_second_time() {
             let (_, said, _) = run(&folder, &["--select", "missing-pdb", "--diff", "--unsafe-fixes"]);
             assert_eq!(said.contains("PodDisruptionBudget"), is_fixed, "{other}");
         }
+    }
+}
+
+#[test]
+fn kustomize_patches_what_the_chart_prints() {
+    let patch = "patches:\n- target: {kind: Deployment}\n  patch: '[{op: add, path: /spec/KEY, value: {}}]'\n";
+    let (base, overlay) = ("resources: [web.yaml]\n", format!("resources: [../base]\n{patch}"));
+    for script in [
+        "helm template web charts/web >base/web.yaml",
+        "helm template web charts/web --output-dir=base",
+        "helm upgrade -i web charts/web --post-renderer ./base/run.sh",
+    ] {
+        let files = [("deploy.sh", script), ("base/kustomization.yaml", base), ("eu/kustomization.yaml", &overlay)];
+        assert_holds_back(&files, &["charts/web"]);
+    }
+    let base = "helmGlobals: {chartHome: ../charts}\nhelmCharts: [{name: web}]\n";
+    let component = format!("kind: Component\n{patch}");
+    let overlay = "resources: [../base]\ncomponents: [../small]\n";
+    let files = [
+        ("base/kustomization.yaml", base),
+        ("eu/kustomization.yaml", overlay),
+        ("small/kustomization.yaml", &component),
+    ];
+    assert_holds_back(&files, &["charts/web"]);
+}
+
+#[test]
+fn values_stay_that_a_chart_from_a_registry_reads_too() {
+    for (other, is_fixed) in [("eu.yaml", false), ("queue.yaml", true)] {
+        let Some((project, write)) = chart() else { return };
+        write("eu.yaml", "lifecycle: {}\n");
+        let own = "- {name: web, chart: ./charts/web, values: [eu.yaml]}";
+        write("helmfile.yaml", &format!("releases:\n{own}\n- {{name: queue, chart: far/queue, values: [{other}]}}\n"));
+        assert_eq!(diff(project.path(), RULE).contains("+++ b/eu.yaml"), is_fixed, "{other}");
+    }
+}
+
+#[test]
+fn a_null_for_a_dependency_is_given_by_a_file() {
+    let Some((project, write)) = chart() else { return };
+    write("charts/web/values.yaml", "budget: {minAvailable: 1}\n");
+    let budget = format!("{BUDGET_OF_WEB}  {{{{- toYaml .Values.budget | nindent 2 }}}}\n");
+    write("charts/web/templates/budget.yaml", &budget);
+    let taken = "dependencies: [{name: web, version: 1.0.0, repository: 'file://../charts/web'}]\n";
+    write("shop/Chart.yaml", &format!("apiVersion: v2\nname: shop\nversion: 1.0.0\n{taken}"));
+    write("shop/values.yaml", "web: {budget: {maxUnavailable: 1}}\n");
+    advises(&project, "pdb-rejected", "give it by `-f`");
+}
+
+#[test]
+fn an_application_that_a_chart_prints_tells_how_its_folder_is_applied() {
+    let scaler = "apiVersion: autoscaling/v2\nkind: HorizontalPodAutoscaler\nmetadata: {name: web}\n\
+                  spec: {maxReplicas: 8, scaleTargetRef: {apiVersion: apps/v1, kind: Deployment, name: web}}\n";
+    let application = "apiVersion: argoproj.io/v1alpha1\nkind: Application\nmetadata: {name: web}\nspec:\n  \
+                       source:\n    repoURL: https://git.shop.net/shop\n    {{- toYaml .Values.source | nindent 4 }}\n  \
+                       syncPolicy: {syncOptions: [RespectIgnoreDifferences=true]}\n  \
+                       ignoreDifferences: [{group: apps, kind: Deployment, jsonPointers: [/spec/replicas]}]\n";
+    for (path, is_built, findings) in [("web", true, 0), ("web", false, 0), ("mail", true, 1)] {
+        let Some((project, write)) = begin_chart("root") else { return };
+        write(".git/HEAD", "");
+        write("root/values.yaml", &format!("source: {{path: {path}}}\n"));
+        write("root/templates/web.yaml", application);
+        write("web/web.yaml", &format!("{WEB}---\n{scaler}"));
+        if is_built {
+            write("web/kustomization.yaml", "resources: [web.yaml]\n");
+        }
+        let report = report(project.path(), &["--isolated", "--select", "replicas-fight-autoscaler"]);
+        assert_eq!(report["diagnostics"].as_array().unwrap().len(), findings, "{path} {is_built}");
     }
 }

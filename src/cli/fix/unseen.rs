@@ -6,6 +6,7 @@
 
 mod effect;
 mod flux;
+mod overlays;
 mod takers;
 mod terraform;
 
@@ -18,6 +19,8 @@ use self::effect::{
     Effect, by_component, by_named_files, by_template, effects, is_unit_test, is_version, stray_hook, unread_patch,
 };
 use self::flux::Flux;
+use self::overlays::Overlays;
+use self::takers::by_foreign_releases;
 use self::terraform::Terraform;
 use crate::cli::beside::read;
 use crate::cli::called::is_of_tasks;
@@ -82,9 +85,8 @@ impl<'s> Unseen<'s> {
             let is_overruled = |it: &Change| {
                 matches!(it.effect, Effect::Cluster(_)) && self.settings.of(source.location()).names_version
             };
-            let found = changes
-                .iter()
-                .find(|it| it.effect.meets(diagnostic, source.within_project(), charts) && !is_overruled(it));
+            let found =
+                changes.iter().find(|it| it.effect.meets(diagnostic, &report.sources, charts) && !is_overruled(it));
             let Some(Change { file, effect }) = found else { continue };
             let finding = &mut diagnostic.finding;
             (finding.fix, finding.repair) = (None, None);
@@ -99,6 +101,9 @@ impl<'s> Unseen<'s> {
                 ),
                 Effect::NoBudgets => {
                     ("Argo CD may refuse it", format!("`{file}` has to allow PodDisruptionBudgets first"))
+                }
+                Effect::Reads(_) => {
+                    ("another chart reads the same file", format!("`{file}` gives these values to another chart, too"))
                 }
                 _ => ("another program may set the same fields", format!("`{file}` may set the same fields")),
             };
@@ -125,7 +130,7 @@ fn changes_in(top: &Path, rendered: &BTreeSet<PathBuf>, known: &BTreeSet<&Path>)
     let files = walk.flatten().filter(|entry| entry.file_type().is_some_and(|kind| kind.is_file()));
     let path = |file: &Path| slashes(file.strip_prefix(top).unwrap_or(file)).into_owned();
     let (mut changes, mut terraform, mut flux) = (Vec::new(), Terraform::default(), Flux::default());
-    let (mut components, mut adds_components) = (Vec::new(), false);
+    let (mut overlays, mut components, mut adds_components) = (Overlays::default(), Vec::new(), false);
     let charts: Vec<&Path> =
         rendered.iter().filter(|file| file.ends_with(CHART)).filter_map(|it| it.parent()).collect();
     for file in files.map(ignore::DirEntry::into_path) {
@@ -144,6 +149,14 @@ fn changes_in(top: &Path, rendered: &BTreeSet<PathBuf>, known: &BTreeSet<&Path>)
         adds_components |= text.contains("edit add component");
         if is_kustomization(&name) && text.contains("kind: Component") {
             components.extend(by_component(&file, &text).map(change));
+        }
+        if !charts.is_empty() {
+            changes.extend(by_foreign_releases(&file, &text, top, &charts).into_iter().map(change));
+            if is_kustomization(&name) {
+                overlays.add_recipe(&file, &path(&file), &text);
+            } else {
+                overlays.add_script(&path(&file), &text);
+            }
         }
         if !is_rendered {
             changes.extend(by_template(&file, &text, &charts).into_iter().map(change));
@@ -164,8 +177,7 @@ fn changes_in(top: &Path, rendered: &BTreeSet<PathBuf>, known: &BTreeSet<&Path>)
         changes.extend(effects.map(change));
     }
     changes.extend(components.into_iter().filter(|_| adds_components));
-    changes.extend(
-        terraform.effects().into_iter().chain(flux.effects()).map(|(file, effect)| Change { file: path(file), effect }),
-    );
+    let of_several = terraform.effects().into_iter().chain(flux.effects()).chain(overlays.effects());
+    changes.extend(of_several.map(|(file, effect)| Change { file: path(file), effect }));
     changes
 }

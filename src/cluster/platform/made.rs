@@ -3,12 +3,14 @@
 use crate::cluster::Feature;
 use crate::policy::Version;
 
-/// How Terraform, Ansible, kubespray, k3s, kubeadm, kOps and the command lines of clouds are told, in small letters. Cluster
-/// Autoscaler has the version of its cluster.
+/// How Terraform, Ansible, kubespray, k3s, kubeadm, kOps, Helm and the command lines of clouds are told, in small letters.
+/// Cluster Autoscaler has the version of its cluster.
 const KEYS: &[&str] = &[
     "\nk8s_version:",
     " k8s_version:",
+    " kubeversion:",
     "--cluster-version",
+    "--kube-version",
     "-kubernetes-version",
     "/cluster-autoscaler:",
     "cluster_version",
@@ -63,6 +65,9 @@ mod tests {
             ("resource \"aws_eks_cluster\" \"shop\" {\n  version = \"1.29\"\n}\n", Some("1.29")),
             ("resource \"aws_eks_cluster\" \"shop\" {\n}\nmodule \"dns\" {\n  version = \"1.2\"\n}\n", None),
             ("vars:\n  k8s_version: 1.19.15\n", Some("1.19")),
+            ("helm:\n  kubeVersion: \"1.27\"\n", Some("1.27")),
+            ("helm template web charts/web --kube-version=v1.27.3", Some("1.27")),
+            ("entries:\n- kubeVersion: '>=1.21'\n", None),
             ("ENVTEST_K8S_VERSION: 1.28.0\n", None),
             ("INSTALL_K3S_VERSION=v1.27.4+k3s1 sh install", Some("1.27")),
             ("K3S_VERSION=\"${WANTED:-v1.28.5+k3s1}\"", Some("1.28")),

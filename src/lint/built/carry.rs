@@ -96,7 +96,7 @@ impl<'w> Carrier<'w> {
             help: switch.or(stays).or(otherwise).or_else(|| {
                 let help = finding.help.clone()?;
                 Some(if is_chart {
-                    self.with_lost_null(self.in_template(help, rule.id, place, &finding.related, offer.as_ref()))
+                    self.with_lost_null(self.in_template(help, rule.id, place, &finding.related, offer.as_ref()), place)
                 } else {
                     self.with_base(help, finding, inside)
                 })

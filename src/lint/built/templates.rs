@@ -203,19 +203,6 @@ impl Carrier<'_> {
         twice.any(|it| self.text().get(it.span.start as usize..it.span.end as usize) == Some(key)).then_some(key)
     }
 
-    /// Help with a `null` for values that Argo CD may lose. Source: argoproj/argo-cd#16312.
-    pub(super) fn with_lost_null(&self, help: String) -> String {
-        let mut orders = self.world.rendering.orders.iter().filter_map(|id| self.project.file(*id)?.whole_text());
-        if help.contains("null`") && orders.any(|text| text.contains("valuesObject:")) {
-            noted(
-                &help,
-                "a `null` in `valuesObject` may get lost: take the key out there, and write it in one of `valueFiles`",
-            )
-        } else {
-            help
-        }
-    }
-
     /// The block of the values that holds nothing but the key which has set a place.
     fn block_of_one_key(&self, place: Span) -> Option<&str> {
         let key = self.remarks(place).find(|it| it.key().is_some_and(|key| key.contains('.')))?.place;

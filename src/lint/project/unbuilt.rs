@@ -16,6 +16,7 @@ use crate::words::noted;
 
 /// Rules whose fixes are right for the numbers of pods and the ports that are written.
 const BY_NUMBERS: &[&str] = &[
+    "autoscaler-floor",
     "backend-port-unresolved",
     "pdb-rejected",
     "pdb-selects-nothing",

@@ -18,6 +18,7 @@ use crate::model::{ArgoSync, Body, Kept, Object};
 use crate::source::{SourceId, Span, folder_of, up_from};
 
 /// Who applies a folder, and what stays as it is in the cluster then.
+#[derive(Clone)]
 pub(in crate::lint) struct Applier {
     /// Where that is said: a path, or a whole set.
     pub(super) place: Span,
@@ -36,6 +37,7 @@ pub(in crate::lint) struct Applier {
 }
 
 /// How the file of an order was put aside.
+#[derive(Clone)]
 enum Aside {
     /// It is in this folder, which is called so.
     Moved(String),
@@ -58,6 +60,7 @@ impl Aside {
 }
 
 /// What an order applies.
+#[derive(Clone)]
 pub(in crate::lint) enum Target {
     /// A folder.
     Folder(String),
@@ -68,20 +71,20 @@ pub(in crate::lint) enum Target {
 }
 
 impl Applier {
-    /// Who applies one of the folders that a set of applications leads to.
-    pub(super) fn of_set(file: &File, set: &Object, target: Target) -> Self {
-        let keeps = delivery(set).map_or_default(|delivery| delivery.keeps.clone());
-        let patches_pods = delivery(set).is_some_and(|delivery| delivery.patches_pods);
+    /// Who applies a folder whose path has no place of its own: a set of applications leads to it, or a chart prints it.
+    pub(super) fn of_whole(file: &File, place: Span, order: &Object, target: Target) -> Self {
+        let keeps = delivery(order).map_or_default(|delivery| delivery.keeps.clone());
+        let patches_pods = delivery(order).is_some_and(|delivery| delivery.patches_pods);
         Self {
-            place: set.span,
+            place,
             aside: Aside::moved(file),
             target,
             exclude: None,
             picks: false,
             keeps,
             patches_pods,
-            patches_numbers: delivery(set).is_some_and(|delivery| delivery.patches_numbers),
-            sync: delivery(set).and_then(|delivery| delivery.sync.clone()),
+            patches_numbers: delivery(order).is_some_and(|delivery| delivery.patches_numbers),
+            sync: delivery(order).and_then(|delivery| delivery.sync.clone()),
         }
     }
 

@@ -11,7 +11,7 @@ use super::around::{Call, Calls};
 use super::called::Called;
 use super::leftover::{Told, has_sets, is_base};
 use super::world::World;
-use super::{Fate, Worlds, causes, is_below, is_written_twice, orders};
+use super::{Fate, Worlds, causes, is_below, is_written_twice, orders, printed};
 use crate::cluster::{is_kustomization, is_pipeline};
 use crate::compose::Rendering;
 use crate::compose::kustomize::{FINDS_NO, NamedAs, OUTSIDE};
@@ -35,6 +35,8 @@ impl Worlds {
         worked_on: &[&str],
         join: Join<'_>,
     ) -> Self {
+        let printed = self.all.iter().flat_map(|world| printed::appliers(world, &files, &self.recipes));
+        self.syncers = self.appliers.iter().cloned().chain(printed).collect();
         let (mut refused, mut beside) = (BTreeSet::new(), Vec::new());
         let short = kustomizations.iter().filter(|file| loses_a_list(file)).map(|file| file.id);
         let short: BTreeSet<SourceId> = short.collect();

@@ -5,6 +5,7 @@ use crate::lint::File;
 use crate::model::Folder;
 
 /// A path with placeholders in an order, which may mean any folder that begins and ends like it.
+#[derive(Clone)]
 pub(in crate::lint) struct Pattern {
     begins: String,
     ends: String,

@@ -71,9 +71,9 @@ impl Sets {
             if path.contains("{{") || !release.lacks.is_empty() {
                 let open = || Pattern::new(top, if path.contains("{{") { path } else { "" });
                 self.open.push(open());
-                self.appliers.push(Applier::of_set(file, set, Target::Open(open())));
+                self.appliers.push(Applier::of_whole(file, set.span, set, Target::Open(open())));
             } else if let Some(folder) = join(top, path) {
-                self.appliers.push(Applier::of_set(file, set, Target::Folder(folder.clone())));
+                self.appliers.push(Applier::of_whole(file, set.span, set, Target::Folder(folder.clone())));
                 self.delivered.extend(Some(folder).filter(|folder| recipes.contains_key(folder)));
             }
         }

@@ -15,7 +15,7 @@ use crate::model::may_meet_a_fix;
 use crate::policy::Version;
 use crate::report::Diagnostic;
 use crate::rule::Group;
-use crate::source::folder_of;
+use crate::source::{Source, Span, folder_of};
 use crate::yaml::indentation;
 
 /// The keys by which programs are told which chart to install.
@@ -30,6 +30,8 @@ pub(super) enum Effect {
     Values(String),
     /// It gives them to a chart that it does not name.
     AnyValues,
+    /// It gives the file at this location to a chart that is not here.
+    Reads(String),
     /// It patches an object whose kind and name are among these.
     Patch(BTreeSet<String>),
     /// It makes budgets in the cluster.
@@ -51,10 +53,11 @@ pub(super) enum Effect {
 }
 
 impl Effect {
-    /// `path` is that of the finding's file in its project, and `charts` are the names of the folders of those that it is in.
-    pub(super) fn meets(&self, diagnostic: &Diagnostic, path: &str, charts: &[String]) -> bool {
-        let writes =
-            |word: &str| diagnostic.finding.fix.iter().flat_map(|fix| &fix.edits).any(|it| it.text.contains(word));
+    /// `charts` are the names of the folders of those that the finding is in.
+    pub(super) fn meets(&self, diagnostic: &Diagnostic, sources: &[Source], charts: &[String]) -> bool {
+        let edits = || diagnostic.finding.fix.iter().flat_map(|fix| &fix.edits);
+        let source = |place: Span| sources.get(place.source.0 as usize);
+        let writes = |word: &str| edits().any(|it| it.text.contains(word));
         let sleeps = || writes("sleep:") || writes("\"sleep\":");
         match self {
             Self::Hook(words) => {
@@ -66,6 +69,7 @@ impl Effect {
             Self::OldWebhook => sleeps(),
             Self::Values(named) => charts.contains(named),
             Self::AnyValues => !charts.is_empty(),
+            Self::Reads(file) => edits().filter_map(|it| source(it.span)).any(|it| it.location() == file),
             Self::Patch(words) => {
                 diagnostic.object.as_ref().is_some_and(|it| words.contains(&it.kind) && words.contains(&it.name))
             }
@@ -73,7 +77,10 @@ impl Effect {
                 diagnostic.rule.id == "missing-pdb"
                     && diagnostic.object.as_ref().is_some_and(|it| words.contains(&it.name))
             }
-            Self::SecondBuild(folder) => diagnostic.rule.group == Group::Budgets && Path::new(path).starts_with(folder),
+            Self::SecondBuild(folder) => {
+                let is_inside = |it: &Source| Path::new(it.within_project()).starts_with(folder);
+                diagnostic.rule.group == Group::Budgets && source(diagnostic.finding.span).is_some_and(is_inside)
+            }
             Self::Budgets | Self::NoBudgets => diagnostic.rule.id == "missing-pdb" || writes("PodDisruptionBudget"),
         }
     }
@@ -301,7 +308,7 @@ fn by_key(line: &str) -> Option<String> {
 }
 
 /// The lines of a text, each with the options that a folded text has on lines of their own.
-fn commands(text: &str) -> impl Iterator<Item = String> {
+pub(super) fn commands(text: &str) -> impl Iterator<Item = String> {
     let mut lines = text.lines().map(str::trim).filter(|line| !line.starts_with('#')).peekable();
     std::iter::from_fn(move || {
         let first = lines.next()?;

@@ -1,5 +1,5 @@
 //! What takes a chart of the repository, and is not rendered with it: another chart, a kustomization, or an Application that
-//! is printed first.
+//! is printed first. And what takes its values.
 
 use std::fs;
 use std::path::Path;
@@ -9,7 +9,9 @@ use serde_yaml::Value;
 use super::effect::{Effect, by_values, folder_named};
 use crate::cli::beside::read;
 use crate::cli::charts::is_packed;
-use crate::cli::paths::name_of;
+use crate::cli::paths::{name_of, physical_file, slashes};
+use crate::compose::helm::{Package, Repository, Start, is_helmfile, releases};
+use crate::source::SourceId;
 
 /// What the values of a chart do to those that it takes from a registry or as a packed copy; and to those beside it, unless
 /// it `is_rendered`.
@@ -42,6 +44,23 @@ pub(super) fn by_kustomization(recipe: &str) -> Vec<Effect> {
     let recipe = parsed(recipe);
     let charts = items(&recipe, "helmCharts").filter(|item| item.get("repo").is_some());
     charts.filter_map(|item| given(item.get("name")?.as_str()?, item.get("valuesInline")?)).collect()
+}
+
+/// What helmfile or Argo CD does to the files of values that it gives a chart from a registry, which is none of these `charts`.
+pub(super) fn by_foreign_releases(file: &Path, text: &str, top: &Path, charts: &[&Path]) -> Vec<Effect> {
+    let location = slashes(file);
+    if !is_helmfile(&location) && !text.contains("valueFiles:") {
+        return Vec::new();
+    }
+    let all = releases(SourceId(0), &location, text, &Repository { files: &[], read: &|_| None });
+    let is_foreign = |it: &Package| !charts.iter().any(|chart| chart.ends_with(&it.name));
+    let files = all.into_iter().filter(|it| it.package.as_ref().is_some_and(is_foreign)).flat_map(|it| it.files);
+    let found = files.filter_map(|way| match way.start {
+        Start::Top => Some(top.join(way.path)),
+        Start::Beside => Some(file.with_file_name(way.path)),
+        Start::Chart | Start::Found | Start::Registry => None,
+    });
+    found.map(|file| Effect::Reads(slashes(&physical_file(&file)).into_owned())).collect()
 }
 
 /// What an Application does that no rendering has: one that a chart prints, or a patch of one.
@@ -92,10 +111,10 @@ fn given(chart: &str, values: &Value) -> Option<Effect> {
     by_values(Some(chart.to_owned()), &serde_yaml::to_string(values).ok()?)
 }
 
-fn items<'v>(mapping: &'v Value, key: &str) -> impl Iterator<Item = &'v Value> + use<'v> {
+pub(super) fn items<'v>(mapping: &'v Value, key: &str) -> impl Iterator<Item = &'v Value> + use<'v> {
     mapping.get(key).and_then(Value::as_sequence).into_iter().flatten()
 }
 
-fn parsed(text: &str) -> Value {
+pub(super) fn parsed(text: &str) -> Value {
     serde_yaml::from_str(text).unwrap_or_default()
 }
