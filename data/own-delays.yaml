@@ -16,7 +16,7 @@
 - {flag: term_timeout, at-most: true, time: duration, source: "https://github.com/GoogleCloudPlatform/cloud-sql-proxy/blob/main/migration-guide.md"}
 - {word: requestacceptgracetimeout, time: seconds, source: "https://doc.traefik.io/traefik/routing/entrypoints/#lifecycle; https://github.com/traefik/traefik/issues/5424 (flags in any case)"}
 - {flag: graceful-shutdown-delay, time: duration, source: "a custom of applications"}
-- {flag: drain-delay, time: duration, source: "a custom of applications"}
+- {flag: drain-delay, but: kured, time: duration, source: "a custom of applications; kured waits so long before it drains a node"}
 - {word: shutdowndelay, time: duration, source: "a custom of applications, as in `-http.shutdownDelay`"}
 - {variable: MIN_SIGTERM_DELAY, time: duration, source: "https://github.com/GoogleCloudPlatform/cloud-sql-proxy#config-environment-variables (CSQL_PROXY_MIN_SIGTERM_DELAY)"}
 - {variable: MAX_SIGTERM_DELAY, at-most: true, time: duration, source: "https://github.com/GoogleCloudPlatform/cloud-sql-proxy#config-environment-variables (CSQL_PROXY_MAX_SIGTERM_DELAY)"}

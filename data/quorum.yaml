@@ -30,7 +30,7 @@
 
 - name: etcd
   images: [etcd, etcd-development]
-  without: [etcdctl, etcdutl, grpc-proxy, gateway]
+  without: [etcdctl, etcdutl, grpc-proxy, gateway, --proxy=on, --proxy=readonly, ETCD_PROXY=on, ETCD_PROXY=readonly]
   peers: [CLUSTER, CONFIG_FILE, DISCOVERY, PEER]
   peer_flags: [--config-file, --discovery, --discovery-endpoints, --discovery-srv, --initial-cluster]
   group: [--discovery-srv, ETCD_DISCOVERY_SRV]

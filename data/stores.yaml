@@ -97,7 +97,7 @@
   flags: [--dbpath]
   by_role: [--configsvr, /data/configdb]
   solitary: true
-  without: [mongosh, mongos, mongodump, mongoimport]
+  without: [mongosh, mongos, mongodump, mongoimport, MONGODB_SHARDING_MODE=mongos]
   source: https://www.oreilly.com/library/view/mongodb-the-definitive/9781449344795/ch20.html
 
 - name: Oracle Database
@@ -192,7 +192,7 @@
   variables: [ETCD_DATA_DIR]
   flags: [--data-dir]
   waits: true
-  without: [etcdctl, etcdutl, gateway, grpc-proxy]
+  without: [etcdctl, etcdutl, gateway, grpc-proxy, --proxy=on, --proxy=readonly, ETCD_PROXY=on, ETCD_PROXY=readonly]
   source: https://github.com/etcd-io/etcd/issues/6750
 
 - name: Kafka
@@ -203,7 +203,8 @@
   made_by: [confluentinc/cp-kafka]
   own_volume: {folder: /var/lib/kafka/data} # confluentinc/kafka-images, the Dockerfile in `kafka`
   variables: [KAFKA_LOG_DIRS, KAFKA_CFG_LOG_DIRS]
-  without: [connect-distributed, connect-distributed.sh, connect-mirror-maker.sh, kafka-mirror-maker, kafka-mirror-maker.sh]
+  without: [connect-distributed, connect-distributed.sh, connect-mirror-maker.sh, kafka-mirror-maker, kafka-mirror-maker.sh,
+    connect-standalone, connect-standalone.sh, kafka-console-consumer, kafka-console-consumer.sh, watch-topic]
   partner: {name: ZooKeeper, variable: ZOOKEEPER_CONNECT}
   source: https://github.com/getsentry/self-hosted/issues/1655
 
@@ -223,6 +224,7 @@
   servers: [jenkins.sh, jenkins.war]
   folders: [/var/jenkins_home, /bitnami/jenkins]
   variables: [JENKINS_HOME]
+  without: [agent.jar]
   source: https://javadoc.jenkins.io/hudson/util/DoubleLaunchChecker.html
 
 - name: Memcached

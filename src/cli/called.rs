@@ -14,7 +14,7 @@ use std::sync::Arc;
 
 use super::beside::read;
 use super::paths::{context_of, name_of, slashes};
-use crate::cluster::{Command, is_script};
+use crate::cluster::{Command, is_script, loads_image};
 use crate::lint::Call;
 
 pub(super) use stoppers::{stopper_of, stoppers_in};
@@ -226,7 +226,7 @@ pub(super) fn player_of(
     (!is_applied(manifest, applied)).then_some(player)
 }
 
-/// The commands of the scripts and pipelines among these files that change objects or manifests.
+/// The commands of the scripts and pipelines among these files that change objects or manifests, or load images.
 pub(super) fn commands_in(folder: &Path) -> Arc<[Command]> {
     let top = context_of(folder).unwrap_or_else(|| folder.to_owned());
     let scripts = files(folder).filter(|file| !is_document(file));
@@ -237,6 +237,7 @@ pub(super) fn commands_in(folder: &Path) -> Arc<[Command]> {
         let changes = |line: &&str| {
             line.split([' ', '\t', '(', ')', '"', '\'', '`', '=', '@'])
                 .any(|word| EDITORS.contains(&word) || is_builder(word) || word == "--server-side")
+                || loads_image(line)
         };
         let file = slashes(file.strip_prefix(&top).unwrap_or(file)).into_owned();
         let given =

@@ -90,6 +90,8 @@ const WORDS: &[&str] = &[
     "_REPLICA_SET_",
     "_LOCAL_CONFIG",
     "_RAFT_",
+    "ETCD_PROXY",
+    "MONGODB_SHARDING_MODE",
     "CONSUL_AGENT_MODE",
     "CONSUL_BOOTSTRAP",
     // For programs of which one may run.

@@ -755,6 +755,19 @@ fn a_package_may_pass_the_signal_on() {
 }
 
 #[test]
+fn lightship_waits_by_itself() {
+    for (base, package, is_found) in
+        [("node", "lightship", false), ("node", "next", true), ("golang", "lightship", true)]
+    {
+        let recipe = format!("FROM {base}:26\nCOPY . .\nCMD [\"./tide\"]\n");
+        let package = format!(r#"{{"dependencies": {{"{package}": "9"}}}}"#);
+        let told =
+            told(&[("Dockerfile", &recipe), ("package.json", &package)], "          image: example/tide:3f2c1ab");
+        assert_eq!(told.iter().any(|it| it.starts_with("missing-prestop-delay")), is_found, "{recipe} {package}");
+    }
+}
+
+#[test]
 fn a_dockerfile_may_make_bash_its_shell() {
     for (link, blocks) in [("", true), ("RUN ln -sf /bin/bash /bin/sh\n", false)] {
         let recipe = format!("FROM python:3.14\nCOPY . .\n{link}CMD gunicorn tide:app\n");
@@ -1444,6 +1457,29 @@ fn a_server_side_apply_needs_another_step_before_replicas_go() {
         let files = [("k8s/web.yaml", &*web), ("k8s/scaler.yaml", scaler), ("deploy.sh", &script)];
         let finding = first_finding("replicas-fight-autoscaler", &files);
         assert_eq!(finding["help"].as_str().unwrap().contains("another field manager"), is_said, "{folder}");
+    }
+}
+
+#[test]
+fn a_script_that_installs_argo_cd_leaves_the_applying_to_it() {
+    let scaler = "apiVersion: autoscaling/v2\nkind: HorizontalPodAutoscaler\nmetadata: {name: tide}\n\
+                  spec: {maxReplicas: 8, scaleTargetRef: {apiVersion: apps/v1, kind: Deployment, name: tide}}\n";
+    let web = deployment("          image: example/tide:1");
+    for (what, is_said) in [("-f k8s", false), ("-n argocd -f apps", true), ("-f https://shop.net/dns.yaml", true)] {
+        let script = format!("kubectl apply {what}\n");
+        let files = [("k8s/web.yaml", &*web), ("k8s/scaler.yaml", scaler), ("deploy.sh", &script)];
+        let finding = first_finding("replicas-fight-autoscaler", &files);
+        assert_eq!(finding["help"].as_str().unwrap().contains("`ignoreDifferences`"), is_said, "{what}");
+    }
+}
+
+#[test]
+fn nobody_drains_a_trial_whose_image_is_loaded_by_hand() {
+    let web = deployment("          image: tidal/tide:latest") + "---\n" + BLOCKING;
+    for (folder, tag, severity) in [("dev", "latest", "info"), ("dev", "e2e", "error"), ("k8s", "latest", "error")] {
+        let script = format!("up:\n\tk3d image import tidal/tide:{tag} -c tide\n");
+        let files = [(&*format!("{folder}/web.yaml"), &*web), ("Makefile", &script)];
+        assert_eq!(first_finding("pdb-blocks-eviction", &files)["severity"], severity, "{folder} {tag}");
     }
 }
 

@@ -314,7 +314,8 @@ fn a_wrong_path_is_corrected_to_one_that_is_taken() {
     assert!(help(patch, &built).starts_with("copy `../../shop/web.yaml` into this folder"));
     let above = help("resources: [api.yaml]", &[("api.yaml", web)]);
     assert!(above.starts_with("copy `../../api.yaml` into this folder"));
-    assert!(help("resources: [../shop/api.yaml]", &built).starts_with("correct the path, or write `resources: []`"));
+    let empty = help("resources: [../shop/api.yaml]", &built);
+    assert!(empty.starts_with("correct the path, or write `resources: []`") && empty.contains("prunes"), "{empty}");
     let remove = help("resources: [own.yaml, api.yaml]", &built);
     assert!(remove.starts_with("correct the path, or remove it, unless a script puts something there"), "{remove}");
     assert!(help("{namespace: shop, resources: [api.yaml]}", &built).starts_with("correct the path, or remove it"));

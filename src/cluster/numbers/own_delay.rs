@@ -19,6 +19,9 @@ use crate::hook::AfterStop;
 use crate::model::{Action, EnvVar};
 use crate::source::Span;
 
+/// Source: gajus/lightship 9.1 `src/factories/createLightship.ts`, the default of `shutdownDelay`.
+const LIGHTSHIP_DELAY: Duration = Duration::from_secs(5);
+
 impl Cluster<'_> {
     /// Whether the process itself goes on after the stop signal, as its flags, its environment or its image say, because it
     /// never hears of it, or because its hook sends it another signal and gives it time.
@@ -50,6 +53,7 @@ impl Cluster<'_> {
             || is_configured()
             || self.is_told_by_config_map(container, least)
             || self.has_delay_by_name(container, least)
+            || least <= LIGHTSHIP_DELAY && self.depends_on_package(container, "lightship")
     }
 
     /// Whether a flag, a variable or a key in a file is called after such a delay, and has a time that is long enough. What a
@@ -200,7 +204,8 @@ pub(super) fn words_of(script: &str) -> impl Iterator<Item = &str> {
 /// The delay that a variable of this name asks for.
 fn delay_of_variable(name: &str) -> Option<&'static OwnDelay> {
     // `SHUTDOWN_WAIT_TIMEOUT` is a limit, and `IDLE_SHUTDOWN_DELAY` has nothing to do with the signal.
-    let is_other = |rest: &str| rest.split('_').any(|word| ["IDLE", "JOBS", "NODE", "TIMEOUT"].contains(&word));
+    let is_other =
+        |rest: &str| rest.split('_').any(|word| ["IDLE", "JOBS", "KURED", "NODE", "TIMEOUT"].contains(&word));
     let is_it = |known: &str| name.contains(known) && !name.split(known).any(is_other);
     OWN_DELAYS.iter().find(|row| row.variable.as_deref().is_some_and(is_it))
 }

@@ -68,6 +68,7 @@ impl Cluster<'_> {
         // Beside one that cannot find the workload, the number that is written holds.
         let counts = |it: &Of<'_, Autoscaler>| workload.replicas.is_absent() || misgrouped_target(it.body).is_none();
         if let Some(autoscaler) = self.autoscalers_of(workload).find(counts) {
+            let autoscaler = self.highest_floor(workload, autoscaler);
             return Replicas { lowest: autoscaler.minimum(), declared, floor: Floor::Autoscaler(autoscaler) };
         }
         // Who leaves out the number beside an autoscaler of another maker leaves it to that.
@@ -133,14 +134,7 @@ impl Cluster<'_> {
 
     /// How many pods an autoscaler may ask for, and where that is written.
     pub fn most_replicas<'c>(&'c self, workload: WorkloadRef<'c>) -> Option<(i64, Span)> {
-        let most = self.autoscalers_of(workload).filter_map(|autoscaler| match &autoscaler.body.max {
-            Field::Set(most) => Some((most.value, most.place())),
-            Field::Absent if autoscaler.kind == AutoscalerKind::ScaledObject => {
-                Some((DEFAULT_KEDA_MAXIMUM, autoscaler.object.title()))
-            }
-            Field::Absent | Field::Unknown(_) => None,
-        });
-        most.max_by_key(|(most, _)| *most)
+        self.autoscalers_of(workload).filter_map(|it| it.maximum()).max_by_key(|(most, _)| *most)
     }
 
     /// Whether something starts pods of a workload that has none: KEDA, Flagger, or a tool that scales to zero.
@@ -184,6 +178,18 @@ impl Of<'_, Autoscaler> {
             AutoscalerKind::ScaledObject if self.goes_by_resources() => self.min.or(1).map(|pods| pods.max(1)),
             AutoscalerKind::ScaledObject | AutoscalerKind::HttpScaledObject => self.min.or(DEFAULT_KEDA_MINIMUM),
         }
+    }
+
+    /// The most replicas that it asks for, and where that is written. One that only goes by the clock names its numbers.
+    fn maximum(&self) -> Option<(i64, Span)> {
+        let (most, place) = match &self.max {
+            Field::Set(most) => (most.value, most.place()),
+            Field::Absent if self.kind == AutoscalerKind::ScaledObject => (DEFAULT_KEDA_MAXIMUM, self.object.title()),
+            Field::Absent | Field::Unknown(_) => return None,
+        };
+        let by_clock: Option<Vec<i64>> = self.triggers.iter().map(|it| it.desired).collect();
+        let asked = by_clock.and_then(|all| all.into_iter().max()).zip(self.min.or(DEFAULT_KEDA_MINIMUM));
+        Some((asked.map_or(most, |(asked, least)| asked.max(least).min(most)), place))
     }
 
     /// Whether it is told to hold a fixed number of replicas.

@@ -329,8 +329,9 @@ impl Cluster<'_> {
     }
 
     fn is_only_pod(&self, workload: WorkloadRef<'_>) -> bool {
-        let one = self.replicas_of(workload).lowest == Some(1);
-        one && !self.runs_several(workload) && !self.has_running_peer(workload)
+        let pods = self.replicas_of(workload).lowest;
+        let is_woken = || pods == Some(0) && self.most_replicas(workload).is_some_and(|(most, _)| most == 1);
+        (pods == Some(1) || is_woken()) && !self.runs_several(workload) && !self.has_running_peer(workload)
     }
 
     /// Whether a workload may have one pod, which stops first: mostly as the next one needs the room that it takes.

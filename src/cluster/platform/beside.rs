@@ -177,6 +177,12 @@ impl Repositories {
         })
     }
 
+    /// Whether a script above a manifest applies something, and none has to do with Argo CD, which it may only install.
+    pub(crate) fn applies_by_itself(&self, location: &str) -> bool {
+        self.script_with(location, |line| line.contains(" apply ") && !line.contains("://")).is_some()
+            && self.script_with(location, |line| line.contains("argocd")).is_none()
+    }
+
     /// Whether a pipeline above a manifest applies something of the project to a cluster.
     pub(crate) fn deploys(&self, location: &str) -> bool {
         let applies = |Command { file, line }: &Command| {
@@ -245,6 +251,11 @@ pub(super) struct OwnScript {
     pub(super) text: String,
 }
 
+/// Whether a command copies an image into a cluster on the same machine.
+pub(crate) fn loads_image(line: &str) -> bool {
+    ["k3d image import ", "kind load docker-image ", "minikube image load "].iter().any(|it| line.contains(it))
+}
+
 /// Where private images are.
 const PRIVATE: &[&str] = &[".dkr.ecr.", ".azurecr.io", "-docker.pkg.dev"];
 
@@ -258,6 +269,14 @@ impl Cluster<'_> {
     pub(super) fn repository_of(&self, object: &Object) -> Option<Arc<Repository>> {
         let near = &self.beside.as_ref()?.repositories.near;
         near(self.location_of(object)?).filter(|repository| !repository.files.is_empty())
+    }
+
+    /// Whether a script above a container's manifest copies its very image into a cluster on the same machine.
+    pub(in crate::cluster) fn has_loaded_image(&self, container: ContainerRef<'_>) -> bool {
+        let loads_it =
+            |line: &str| loads_image(line) && line.split([' ', '"', '\'']).any(|it| Some(it) == container.image());
+        let both = self.beside.as_ref().zip(self.location_of(container.workload.object));
+        both.is_some_and(|(beside, location)| beside.repositories.script_with(location, loads_it).is_some())
     }
 
     /// Where an object's manifest is, or one of the files that it was built from.

@@ -69,6 +69,11 @@ impl ContainerRef<'_> {
     pub fn only_waits(&self) -> bool {
         waits(self.container)
     }
+
+    /// Whether it is told to wait in place of whatever its image starts, be it a server.
+    pub(in crate::cluster) fn starts_nothing(&self) -> bool {
+        self.program().is_some_and(|it| matches!(it.rsplit('/').next(), Some("sleep" | "tail")))
+    }
 }
 
 fn waits(container: &Container) -> bool {

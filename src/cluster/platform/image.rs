@@ -54,6 +54,11 @@ impl<'a> Image<'a> {
         self.repository.get(start..).unwrap_or(self.repository)
     }
 
+    /// Whether it is a server of the Model Context Protocol, which is called after what it is a client of: `mcp/clickhouse`.
+    pub(in crate::cluster) fn is_named_for_backend(&self) -> bool {
+        self.last(2).starts_with("mcp/")
+    }
+
     /// The leading numbers of the tag: `1.19.5-alpine` is `[1, 19, 5]`; empty when it does not begin with a number.
     pub fn version(&self) -> Vec<u32> {
         let tag = self.tag.unwrap_or("");
@@ -207,6 +212,14 @@ pub(super) fn name_and_words(container: &Container) -> impl Iterator<Item = &str
     container.image_name().into_iter().chain(container.words().flatten().flat_map(str::split_whitespace))
 }
 
+/// The words of a script but for hosts, users and databases, which are often called as a program: `psql -U postgres`,
+/// `nc -z redis-sentinel`.
+pub(in crate::cluster) fn without_hosts<'w>(words: impl Iterator<Item = &'w str>) -> impl Iterator<Item = &'w str> {
+    const IN_FRONT: &[&str] = &["--dbname", "--host", "--username", "-U", "-h", "-z", "-zv", "hosts", "nslookup"];
+    let mut before = "";
+    words.filter(move |word| !IN_FRONT.contains(&std::mem::replace(&mut before, word)))
+}
+
 /// A name, and the words with which it begins and ends.
 fn ends(name: &str) -> impl Iterator<Item = &str> {
     let halves = name.match_indices(['-', '_']).flat_map(|(at, _)| [name.get(..at), name.get(at + 1..)]);
@@ -265,8 +278,17 @@ pub(in crate::cluster) fn only_follows(container: &Container) -> bool {
 pub(in crate::cluster) fn serves_others(container: &Container) -> bool {
     let image = container.parsed_image();
     let fpm = image.is_some_and(|image| image.name == "php" && image.tag.is_some_and(|tag| tag.contains("fpm")));
-    let is_client = container.program().is_some_and(|it| it.ends_with("-cli"));
-    !watches(container) && !is_client && (fpm || Role::is_listed(|role| role != Role::Aside, container, image.as_ref()))
+    let is_listed = || fpm || Role::is_listed(|role| role != Role::Aside, container, image.as_ref());
+    !watches(container) && is_listed() && !only_borrows_name(container)
+}
+
+/// Whether a container with the name or the image of a server is its client, its console, its log or its clock.
+fn only_borrows_name(container: &Container) -> bool {
+    const OTHERS: &[&str] = &["cron", "crond", "supercronic", "varnishlog", "varnishncsa"];
+    let program = container.program().and_then(|it| it.rsplit('/').next());
+    program.is_some_and(|it| it.ends_with("-cli") || OTHERS.contains(&it))
+        || container.words().any(|word| word == Some("schedule:work"))
+        || container.image_name().is_some_and(|name| name.contains("syslog") || data::holds(&data::CONSOLES, name))
 }
 
 /// Whether a container is Istio's proxy: on the stop signal its agent lets Envoy serve on while it drains, 5 s by default.

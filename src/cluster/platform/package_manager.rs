@@ -15,6 +15,10 @@ use crate::hook::Pid1;
 const CHORES: &[&str] =
     &["install", "i", "ci", "add", "build", "config", "set", "cache", "audit", "test", "version", "--version"];
 
+/// The main servers that Hadoop's own `yarn` starts. Its others are called as anybody's scripts may be.
+/// Source: <https://hadoop.apache.org/docs/stable/hadoop-yarn/hadoop-yarn-site/YarnCommands.html>
+const OF_HADOOP: &[&str] = &["nodemanager", "resourcemanager"];
+
 /// What stands between a package manager and the script or program that it is told to run.
 const RUNNERS: &[&str] = &["run", "run-script", "exec", "dlx", "x"];
 /// What does so together with the next word.
@@ -26,6 +30,10 @@ impl Cluster<'_> {
     pub fn package_manager<'p>(&self, process: &'p Process<'_>) -> Option<&'p str> {
         let (first, rest) = process.entry.command.split_first()?;
         let name = first.rsplit('/').next().filter(|name| holds(&PACKAGE_MANAGERS, name))?;
+        let has_hadoop = || process.container.image_name().is_some_and(|image| image.contains("hadoop"));
+        if name == "yarn" && (has_hadoop() || rest.iter().any(|word| OF_HADOOP.contains(&word.as_str()))) {
+            return None;
+        }
         let told =
             process.entry.handles_signals || process.entry.pid1 == Pid1::Init || self.hook_may_stop(process.container);
         let is_behind_init = || process.starter.is_none() && self.may_start_by_dumb_init(process.container);
@@ -57,6 +65,14 @@ impl Cluster<'_> {
         };
         // Yarn 1 ends at once, whoever it has told.
         is_new || manager != "yarn" && script().is_some_and(|it| it.split_whitespace().any(|word| word == "exec"))
+    }
+
+    /// Whether a container runs a program of the repository that needs a package of npm.
+    pub(in crate::cluster) fn depends_on_package(&self, container: ContainerRef<'_>, name: &str) -> bool {
+        let has_it =
+            |Package { json, .. }: &Package| json.get("dependencies").is_some_and(|all| all.get(name).is_some());
+        self.recipe_text(container).is_some_and(|(_, recipe)| recipe.contains("node"))
+            && self.packages_of(container).is_some_and(|packages| packages.first().is_some_and(has_it))
     }
 
     /// The packages that the Dockerfile of a container's image is in, from the inside.

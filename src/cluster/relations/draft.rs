@@ -128,6 +128,7 @@ impl Cluster<'_> {
             container.pull_policy.known().is_some_and(|policy| policy == "Never")
                 || is_from_localhost(container)
                 || is_trial && container.image().is_some_and(|image| Image::parse(image).is_local())
+                || is_trial && self.has_loaded_image(container)
         };
         let mut guarded = self.workloads_of_budget(budget).peekable();
         let from_localhost = self.from_localhost.get_or_init(|| {

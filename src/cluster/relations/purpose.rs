@@ -40,7 +40,7 @@ impl Purpose {
     /// What a variant is for, by the folders that lead to it.
     fn of_variant(folders: &str) -> Self {
         let is_own_machine = |folder: &str| {
-            ["kind", "local", "minikube"].iter().any(|name| folder.eq_ignore_ascii_case(name))
+            ["k3d", "kind", "local", "minikube"].iter().any(|name| folder.eq_ignore_ascii_case(name))
                 || folder.starts_with("kind-")
         };
         let is_one_of = |folder: &str| {
@@ -61,7 +61,7 @@ impl Purpose {
             return Self::Aside;
         }
         let is_listed = pairs.clone().any(|(above, folder)| is_listed_trial(above, folder)) && !is_for_users(folders);
-        let is_local = pairs.any(|(above, folder)| is_own_machine(folder) && is_one_of(above));
+        let is_local = pairs.any(|(above, folder)| is_own_machine(folder) && (is_one_of(above) || above == "examples"));
         if is_local {
             Self::Lesson
         } else if is_listed {
@@ -379,6 +379,8 @@ mod tests {
             ("deploy/web-golden.yaml", Purpose::Use),
             ("deploy/local/db.yaml", Purpose::Lesson),
             ("k8s/minikube/db.yaml", Purpose::Lesson),
+            ("deploy/examples/kind/db.yaml", Purpose::Lesson),
+            ("deploy/overlays/k3d/db.yaml", Purpose::Lesson),
             ("deploy/overlays/kind-conformance/db.yaml", Purpose::Lesson),
             ("fixtures/invalid/web.yaml", Purpose::Test),
             ("crates/gateway-e2e/web.yaml", Purpose::Test),

@@ -2,9 +2,10 @@
 
 use std::collections::BTreeMap;
 
+use super::missed_target::misgrouped_target;
 use super::scope::{Agreement, agreement};
 use crate::cluster::relations::same_group;
-use crate::cluster::{Cluster, Distance, Of};
+use crate::cluster::{Cluster, Distance, Of, WorkloadRef};
 use crate::model::{Autoscaler, AutoscalerKind, group_of};
 
 impl Cluster<'_> {
@@ -29,6 +30,26 @@ impl Cluster<'_> {
             }
         }
         rivals
+    }
+
+    /// Of an autoscaler and its rivals the one that keeps most pods. Each HorizontalPodAutoscaler holds its bounds, also where
+    /// it follows no metrics. Source: kubernetes `pkg/controller/podautoscaler/horizontal.go`, `reconcileAutoscaler`.
+    pub(in crate::cluster) fn highest_floor<'c>(
+        &'c self,
+        workload: WorkloadRef<'c>,
+        first: Of<'c, Autoscaler>,
+    ) -> Of<'c, Autoscaler> {
+        let counts = |it: &Of<'_, Autoscaler>| {
+            !first.is_of_keda()
+                && !it.is_of_keda()
+                && self.are_rivals(first, *it)
+                && misgrouped_target(it.body).is_none()
+        };
+        // One that is not known may be any.
+        let floor = |it: Of<'_, Autoscaler>| it.minimum().unwrap_or(i64::MAX);
+        self.autoscalers_of(workload)
+            .filter(counts)
+            .fold(first, |most, it| if floor(it) > floor(most) { it } else { most })
     }
 
     fn are_rivals(&self, a: Of<'_, Autoscaler>, b: Of<'_, Autoscaler>) -> bool {

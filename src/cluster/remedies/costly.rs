@@ -48,6 +48,15 @@ impl Cluster<'_> {
         })
     }
 
+    /// Whether a repair replaces the only pod of a known database, so that its clients wait.
+    pub(crate) fn stops_only_store(&self, repair: &Repair) -> bool {
+        repair.changes.iter().filter_map(|change| self.updated_by(change)).any(|workload| {
+            self.store_of(workload).is_some_and(|store| !store.expendable)
+                && self.may_be_one_pod(workload)
+                && self.strategy_of(workload) != StrategyKind::OnDelete
+        })
+    }
+
     /// Whether a new pod pulls whatever is the newest version of a known database, or of a program that may migrate its own.
     /// Source: <https://kubernetes.io/docs/concepts/containers/images/#imagepullpolicy-defaulting>
     fn upgrades_at_restart(&self, workload: WorkloadRef<'_>) -> bool {
@@ -159,7 +168,7 @@ impl Cluster<'_> {
         // Overlays that cannot be built may leave the number as it is written.
         let pods = self.replicas_of(workload).lowest.or(workload.replicas.or(1));
         let is_alone = pods.is_none_or(|pods| pods == 1) && !workload.is_per_node();
-        let has_no_copy = || is_alone || has_state() && !self.gets_data_back(workload);
+        let has_no_copy = || is_alone || (has_state() || workload.is_stateful()) && !self.gets_data_back(workload);
         let has_no_place = || !self.has_data(workload) || only_keeps_records(workload);
         let is_lost = |mount: &Mount| {
             let may_be_for_data = speaks_of(mount, OF_DATA)

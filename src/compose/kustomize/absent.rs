@@ -82,11 +82,15 @@ impl<'s> Kustomize<'s> {
                 "move it from `files` to `literals` if this is the value itself, or correct the path",
             );
         }
-        let step = if self.is_all_missing(level) { "write `resources: []`" } else { "remove it" };
+        let (step, cost) = if self.is_all_missing(level) {
+            ("write `resources: []`", "; a sync that prunes then deletes all that it had")
+        } else {
+            ("remove it", "")
+        };
         let is_outside = role == NamedAs::Part && path.starts_with("../") && !self.has_patch_outside(level);
         let within = if is_outside { " to a file within this folder" } else { "" };
         let step = format!(
-            "correct the path{within}, or {step}, unless a script puts something there before `kustomize build`"
+            "correct the path{within}, or {step}, unless a script puts something there before `kustomize build`{cost}"
         );
         help(Problem { kind, ..problem }, step)
     }

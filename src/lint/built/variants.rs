@@ -147,11 +147,13 @@ pub(super) fn heed((first, of_first): (&mut Finding, &Built), (later, of_later):
     let has_way = |finding: &Finding, built: &Built| finding.repair.is_some() || !built.wishes.is_empty();
     let (is_open, is_later_open) = (has_way(first, of_first), has_way(later, of_later));
     let name = |built: &Built| built.roots.first().map(|root| root.name.clone()).filter(|name| !name.is_empty());
-    // A hook that is longer than the grace period is refused, a budget that spares no pod blocks, and a pod that cannot run
-    // twice does harm, wherever that is.
+    // A hook that is longer than the grace period is refused, a budget that spares no pod blocks, a pod that cannot run twice
+    // does harm, and a quota is too small, wherever that is.
     let is_needed = |help: &str| {
         help.starts_with("once ")
-            || ["terminationGracePeriodSeconds", "`maxUnavailable: 1`"].iter().any(|it| help.contains(it))
+            || ["terminationGracePeriodSeconds", "`maxUnavailable: 1`", "raise the quota"]
+                .iter()
+                .any(|it| help.contains(it))
     };
     let counts = (later.severity != Some(Severity::Info)
         || first.severity == later.severity

@@ -56,7 +56,7 @@ fn mind_applier(finding: &mut Finding, repositories: &Repositories, files: &[Opt
         help.push_str(&format!(
             "; if it is applied with `--server-side`, as in `{script}`, another field manager has to own it first, or 1 pod is left"
         ));
-    } else if repositories.script_with(location, |line| line.contains(" apply ")).is_none() {
+    } else if !repositories.applies_by_itself(location) {
         help.push_str(
             "; under Flux, another field manager has to own it first; if Argo CD applies it, keep the line, and use `ignoreDifferences` with `RespectIgnoreDifferences=true`, unless it ignores a field in a list: no sync would change that list again",
         );

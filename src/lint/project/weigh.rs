@@ -28,7 +28,9 @@ pub(in crate::lint) fn weigh(cluster: &Cluster, rule: &Rule, finding: &mut Findi
         finding.repair = repair.map(|repair| repair.risky_if(true));
     }
     let repair = finding.repair.as_ref().filter(|_| rule.group != Group::Input);
-    if let Some(cost) = repair.and_then(|repair| cluster.cost_of_update(repair)) {
+    let is_not_worth_it = || is_info && repair.is_some_and(|repair| cluster.stops_only_store(repair));
+    let cost = repair.and_then(|repair| cluster.cost_of_update(repair));
+    if let Some(cost) = cost.or_else(|| is_not_worth_it().then_some("it stops the only pod of a database")) {
         (finding.repair, finding.by_hand) = (None, Some(cost));
     }
     // A test may compare its files with what a program makes, and what was put aside is a record of how it was.

@@ -62,7 +62,7 @@ fn sum_up_missing(problems: &mut Vec<Problem>) {
         let end = problem.message.find(", but ").unwrap_or(problem.message.len());
         problem.message.insert_str(end, &format!(", and {others} others that are named here {what}"));
         if let Some(help) = problem.help.as_mut().filter(|help| help.contains("remove")) {
-            help.push_str("; so many have rather moved, and a sync that prunes deletes what is no longer named");
+            help.push_str("; look first whether they have moved: a sync that prunes deletes what is no longer named");
         }
     });
 }

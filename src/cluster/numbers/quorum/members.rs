@@ -7,7 +7,7 @@ use serde::Deserialize;
 use super::Even;
 use crate::cluster::numbers::own_delay::words_of;
 use crate::cluster::platform::data::rows;
-use crate::cluster::platform::image::{Image, is_sidecar, program_of};
+use crate::cluster::platform::image::{Image, is_sidecar, program_of, without_hosts};
 use crate::cluster::relations::select::Match;
 use crate::cluster::{Cluster, ContainerRef, WorkloadRef};
 
@@ -126,7 +126,8 @@ impl Cluster<'_> {
     }
 
     fn member<'c>(&'c self, container: ContainerRef<'c>) -> Option<Member<'c>> {
-        let (reference, workload) = (container.parsed_image()?, container.workload);
+        let (reference, workload) =
+            (container.parsed_image().filter(|it| !it.is_named_for_backend())?, container.workload);
         let image = program_of(reference.name);
         // Some build images of their own; a StatefulSet or its container is then named after what it runs.
         let own = if workload.is_stateful() { [container.name(), workload.object.name()] } else { [image; 2] };
@@ -145,6 +146,7 @@ impl Cluster<'_> {
                 || system.names_unless_told.iter().any(|it| named(it))
                     && !system.role.iter().flat_map(|it| &it.settings).any(has);
             let is_member = !bystander
+                && !container.starts_nothing()
                 && !system.without.iter().any(has)
                 && !system.unless.iter().any(is_written)
                 && (system.also.is_empty() || system.also.iter().any(has))
@@ -167,13 +169,7 @@ impl Cluster<'_> {
 
     /// The words of a container's command and arguments, and its variables as `NAME=value`, the one that holds first.
     pub(super) fn settings_of(&self, container: ContainerRef<'_>) -> Vec<String> {
-        let all = || container.words().flatten().flat_map(words_of);
-        // A host may be called as a program: `redis-cli -h redis-sentinel`.
-        let words = std::iter::once("")
-            .chain(all())
-            .zip(all())
-            .filter(|(before, _)| *before != "-h")
-            .map(|(_, word)| word.to_owned());
+        let words = without_hosts(container.words().flatten().flat_map(words_of)).map(str::to_owned);
         let variables = self.written_variables(container).into_iter().rev();
         words.chain(variables.map(|it| format!("{}={}", it.name, it.text.unwrap_or("")))).collect()
     }

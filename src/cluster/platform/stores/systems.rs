@@ -9,7 +9,7 @@ use super::folders::{has_settings, is_within, made_of_others, may_hold_data};
 use crate::cluster::ContainerRef;
 use crate::cluster::platform::alone::election_by_flag;
 use crate::cluster::platform::data;
-use crate::cluster::platform::image::{Image, program_of, watches};
+use crate::cluster::platform::image::{Image, program_of, watches, without_hosts};
 use crate::cluster::platform::mounted::{Variable, value_of};
 use crate::cluster::platform::state::is_in_front;
 use crate::model::Storage;
@@ -241,7 +241,7 @@ static BY_IMAGE: LazyLock<HashMap<&str, usize>> = LazyLock::new(|| {
 const START_SCRIPTS: &[&str] = &["docker-entrypoint.sh", "entrypoint.sh", "run.sh", "start.sh"];
 
 pub(super) fn system_by_image(container: ContainerRef<'_>) -> Option<&'static System> {
-    let image = container.container.parsed_image()?;
+    let image = container.container.parsed_image().filter(|it| !it.is_named_for_backend())?;
     let row = |name: &str| BY_IMAGE.get(name).copied();
     // Who copies images into a registry without folders keeps their maker in the name.
     let name = image.name.strip_prefix("bitnami-").unwrap_or(image.name);
@@ -266,7 +266,7 @@ fn system_by_habits(container: ContainerRef<'_>) -> Option<&'static System> {
 pub(super) fn system_of(container: ContainerRef<'_>) -> Option<&'static System> {
     let system = system_by_image(container).or_else(|| system_by_habits(container))?;
     let is_among = |names: &dyn Fn(&str) -> bool| {
-        let mut words = container.container.words().flatten().flat_map(str::split_whitespace);
+        let mut words = without_hosts(container.container.words().flatten().flat_map(str::split_whitespace));
         words.any(|word| names(word) || names(word.rsplit('/').next().unwrap_or(word)))
     };
     // The start script of an image runs another script in place of the server.
@@ -283,7 +283,7 @@ pub(super) fn system_of(container: ContainerRef<'_>) -> Option<&'static System> 
     });
     // An operator may be called after what it looks after.
     let knows_elections = is_among(&|word| election_by_flag(word).is_some());
-    (is_started && !is_other && !knows_elections).then_some(system)
+    (is_started && !is_other && !knows_elections && !container.starts_nothing()).then_some(system)
 }
 
 #[cfg(test)]

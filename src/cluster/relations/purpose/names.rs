@@ -48,7 +48,7 @@ pub(super) const GOLDEN: &[&str] = &[".golden.yaml", ".golden.yml", ".golden.jso
 /// What the name of a file says that is meant to be refused. No program is called so, as some are `load-test`.
 pub(super) const REFUSED: &[&str] = &["invalid", "malformed"];
 
-/// Folders of variants to deploy. `kind`, `local` and `minikube` among these are for somebody's own machine.
+/// Folders of variants to deploy. `k3d`, `kind`, `local` and `minikube` among these are for somebody's own machine.
 pub(super) const OF_VARIANTS: &[&str] = &[
     "deploy",
     "deployment",
