@@ -204,7 +204,7 @@
   own_volume: {folder: /var/lib/kafka/data} # confluentinc/kafka-images, the Dockerfile in `kafka`
   variables: [KAFKA_LOG_DIRS, KAFKA_CFG_LOG_DIRS]
   without: [connect-distributed, connect-distributed.sh, connect-mirror-maker.sh, kafka-mirror-maker, kafka-mirror-maker.sh,
-    connect-standalone, connect-standalone.sh, kafka-console-consumer, kafka-console-consumer.sh, watch-topic]
+    connect-standalone, connect-standalone.sh, watch-topic]
   partner: {name: ZooKeeper, variable: ZOOKEEPER_CONNECT}
   source: https://github.com/getsentry/self-hosted/issues/1655
 
@@ -224,7 +224,6 @@
   servers: [jenkins.sh, jenkins.war]
   folders: [/var/jenkins_home, /bitnami/jenkins]
   variables: [JENKINS_HOME]
-  without: [agent.jar]
   source: https://javadoc.jenkins.io/hudson/util/DoubleLaunchChecker.html
 
 - name: Memcached

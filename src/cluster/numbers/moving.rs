@@ -8,7 +8,7 @@ use serde::Deserialize;
 use crate::cluster::platform::data::{self, NODE_LOCAL_CLASSES, holds};
 use crate::cluster::relations::select::{Match, matches};
 use crate::cluster::{Cluster, Of, WorkloadRef};
-use crate::model::{Body, Container, Labels, PersistentVolumeClaim, Probe, Selector};
+use crate::model::{Body, Container, Labels, PersistentVolumeClaim, Probe, Selector, never_attaches};
 
 /// From where a volume can be reached.
 #[derive(Copy, Clone, Debug, Default, PartialEq, Eq, Deserialize)]
@@ -75,10 +75,12 @@ impl Cluster<'_> {
     /// From where volumes of a class can be reached, by its provisioner or, without the class, by its name.
     pub(super) fn reach_of(&self, class: Option<&str>) -> Reach {
         let Some(class) = class else { return Reach::Everywhere };
-        let is_of_network =
-            |provisioner: &str| provisioner.ends_with("no-provisioner") && self.volumes().are_all_of_network(class);
-        let known =
-            self.provisioner_of(class).filter(|it| !is_of_network(it)).and_then(|provisioner| reach_by(provisioner));
+        let provisioner = self.provisioner_of(class);
+        let is_by_hand = |provisioner: &String| provisioner.ends_with("no-provisioner");
+        if provisioner.is_some_and(is_by_hand) && self.volumes().are_all_of_network(class) {
+            return Reach::Everywhere;
+        }
+        let known = provisioner.and_then(|it| reach_by(it).or_else(|| never_attaches(it).then_some(Reach::Everywhere)));
         let is_local = || {
             holds(&NODE_LOCAL_CLASSES, class) || !class.is_empty() && self.volumes().of_nodes.classes.contains(class)
         };

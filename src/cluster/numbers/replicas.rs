@@ -188,7 +188,10 @@ impl Of<'_, Autoscaler> {
             Field::Absent | Field::Unknown(_) => return None,
         };
         let by_clock: Option<Vec<i64>> = self.triggers.iter().map(|it| it.desired).collect();
-        let asked = by_clock.and_then(|all| all.into_iter().max()).zip(self.min.or(DEFAULT_KEDA_MINIMUM));
+        let asked = by_clock
+            .filter(|_| !self.is_paused())
+            .and_then(|all| all.into_iter().max())
+            .zip(self.min.or(DEFAULT_KEDA_MINIMUM));
         Some((asked.map_or(most, |(asked, least)| asked.max(least).min(most)), place))
     }
 

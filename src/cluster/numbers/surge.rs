@@ -97,7 +97,10 @@ impl Cluster<'_> {
         let says = |it: ContainerRef<'_>, so: &dyn Fn(&str) -> bool| it.words().flatten().any(so);
         // A Redis that may drop any key.
         let is_cache = |word: &str| word.contains("allkeys-");
-        self.containers(workload).any(|it| says(it, &has_bucket))
+        let mut own = self.containers(workload).flat_map(ContainerRef::mounts_of_own_claims).peekable();
+        let is_for_cache = |path: &str| path.split('/').any(|it| [".cache", "buildkit", "cache"].contains(&it));
+        own.peek().is_some() && own.all(|mount| is_for_cache(&mount.path))
+            || self.containers(workload).any(|it| says(it, &has_bucket))
             || self.main_container(workload).is_some_and(|it| says(it, &is_cache))
             || self.containers(workload).next().is_some() && self.containers(workload).all(|it| it.is_sentinel())
     }

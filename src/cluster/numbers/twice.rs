@@ -1,7 +1,7 @@
 //! Whether two pods of a workload may run at once: beside one another for good, or while one replaces the other.
 
 use crate::cluster::platform::stores::{Data, Store};
-use crate::cluster::{BY_CHART, Cluster, Distance, HeldClaim, Of, StrategyKind, WorkloadRef};
+use crate::cluster::{BY_CHART, Cluster, ContainerRef, Distance, HeldClaim, Of, StrategyKind, WorkloadRef};
 use crate::model::{Amount, Container, Object, PodSpec, PodTemplate, Service, Spanned, Storage, Volume, WorkloadKind};
 use crate::source::Span;
 
@@ -211,8 +211,9 @@ impl Cluster<'_> {
         }));
         let election = self.election_of(workload);
         let perhaps = |need, place, why: &str| Obstacle { need, place, why: why.to_owned() };
-        // The leader of ingress-nginx only writes the status of Ingresses.
-        let all_serve = || self.containers(workload).any(|container| self.is_ingress_controller(container));
+        // The leaders of ingress-nginx and of F5's controller only write the status of Ingresses.
+        let is_of_f5 = |it: ContainerRef<'_>| matches!(it.image_name(), Some("nginx-ingress" | "nginx-plus-ingress"));
+        let all_serve = || self.containers(workload).any(|it| self.is_ingress_controller(it) || is_of_f5(it));
         if let Some((false, place)) = election.filter(|_| !all_serve()) {
             // What answers clients may act only when it is asked, and do so several times at once.
             let need = if self.exposure_of(workload).is_some() { Need::Other } else { Need::Lead };
@@ -434,12 +435,16 @@ pub(super) fn writes(spec: &PodSpec, volume: &Volume) -> bool {
 /// Devices that every pod may open, which are counted in hundreds.
 const PLENTY: &[&str] = &["fuse", "kvm", "tun", "vhost", "null", "snd", "shared", "eni", "epc", "PrivateIPv4Address"];
 
+/// The same by their makers.
+/// Source: the `README.md` of kubevirt/bridge-marker, and of `cmd/sgx_plugin` in intel/intel-device-plugins-for-kubernetes.
+const OF_PLENTY: &[&str] = &[".network.kubevirt.io/", "sgx.intel.com/"];
+
 /// Parts of a GPU or a network card, which is there to be shared.
 const SHARES: &[&str] = &["gpumem", "gpu-mem", "gpucore", "gpu-core", "vcuda", "sriov"];
 
 /// Whether a resource is one of few on a node.
 fn is_scarce(resource: &str) -> bool {
-    !is_named(resource, PLENTY) && !is_named(resource, SHARES)
+    !is_named(resource, PLENTY) && !is_named(resource, SHARES) && !OF_PLENTY.iter().any(|it| resource.contains(it))
 }
 
 fn is_named(resource: &str, words: &[&str]) -> bool {

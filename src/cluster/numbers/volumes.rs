@@ -2,9 +2,10 @@
 
 use foldhash::{HashMap, HashSet};
 
-use crate::cluster::{Cluster, Of, Reach};
+use crate::cluster::{Cluster, ContainerRef, Of, Reach};
 use crate::model::{
-    Body, Expression, Object, Operator, PersistentVolume, PersistentVolumeClaim, names_file_system, never_attaches,
+    Body, Expression, Mount, Object, Operator, PersistentVolume, PersistentVolumeClaim, names_file_system,
+    never_attaches,
 };
 
 /// All of these volumes.
@@ -98,6 +99,16 @@ impl Cluster<'_> {
                 }
             }
             all
+        })
+    }
+}
+
+impl<'c> ContainerRef<'c> {
+    /// Where it has the claims of `volumeClaimTemplates`, which are no volumes of its pod.
+    pub(in crate::cluster) fn mounts_of_own_claims(self) -> impl Iterator<Item = &'c Mount> {
+        let pod = self.workload.body.template.as_ref().filter(|_| self.workload.claim_templates > 0);
+        self.container.mounts.iter().filter(move |mount| {
+            pod.is_some_and(|pod| pod.spec.volumes.iter().all(|it| it.name.known() != mount.volume.as_ref()))
         })
     }
 }

@@ -56,7 +56,7 @@ impl<'a> Image<'a> {
 
     /// Whether it is a server of the Model Context Protocol, which is called after what it is a client of: `mcp/clickhouse`.
     pub(in crate::cluster) fn is_named_for_backend(&self) -> bool {
-        self.last(2).starts_with("mcp/")
+        ["mcp/", "docker.io/mcp/", "docker.elastic.co/mcp/"].iter().any(|it| self.repository.starts_with(it))
     }
 
     /// The leading numbers of the tag: `1.19.5-alpine` is `[1, 19, 5]`; empty when it does not begin with a number.

@@ -8,7 +8,6 @@ use crate::policy::Version;
 const KEYS: &[&str] = &[
     "\nk8s_version:",
     " k8s_version:",
-    " kubeversion:",
     "--cluster-version",
     "--kube-version",
     "-kubernetes-version",
@@ -31,7 +30,9 @@ pub(in crate::cluster) fn describes_cluster(text: &str) -> bool {
 pub(crate) fn too_old(text: &str) -> Option<Version> {
     let text = text.to_ascii_lowercase();
     let of_eksctl = text.contains("eksctl.io/").then_some("\n  version:");
-    let places = KEYS.iter().copied().chain(of_eksctl).flat_map(|key| text.match_indices(key));
+    // The index of a repository of charts has what their old releases took.
+    let of_release = (!text.contains("\nentries:")).then_some(" kubeversion:");
+    let places = KEYS.iter().copied().chain(of_eksctl).chain(of_release).flat_map(|key| text.match_indices(key));
     let versions = places.filter_map(|(at, key)| {
         let (before, rest) = text.split_at_checked(at + key.len())?;
         let line = before.rsplit('\n').next().filter(|line| !line.contains('#'))?;
@@ -67,7 +68,7 @@ mod tests {
             ("vars:\n  k8s_version: 1.19.15\n", Some("1.19")),
             ("helm:\n  kubeVersion: \"1.27\"\n", Some("1.27")),
             ("helm template web charts/web --kube-version=v1.27.3", Some("1.27")),
-            ("entries:\n- kubeVersion: '>=1.21'\n", None),
+            ("apiVersion: v1\nentries:\n  web:\n  - kubeVersion: 1.19.x - 1.21.x\n", None),
             ("ENVTEST_K8S_VERSION: 1.28.0\n", None),
             ("INSTALL_K3S_VERSION=v1.27.4+k3s1 sh install", Some("1.27")),
             ("K3S_VERSION=\"${WANTED:-v1.28.5+k3s1}\"", Some("1.28")),

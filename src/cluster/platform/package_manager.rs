@@ -15,9 +15,9 @@ use crate::hook::Pid1;
 const CHORES: &[&str] =
     &["install", "i", "ci", "add", "build", "config", "set", "cache", "audit", "test", "version", "--version"];
 
-/// The main servers that Hadoop's own `yarn` starts. Its others are called as anybody's scripts may be.
+/// The servers that Hadoop's own `yarn` starts.
 /// Source: <https://hadoop.apache.org/docs/stable/hadoop-yarn/hadoop-yarn-site/YarnCommands.html>
-const OF_HADOOP: &[&str] = &["nodemanager", "resourcemanager"];
+const OF_HADOOP: &[&str] = &["historyserver", "nodemanager", "resourcemanager", "timelineserver"];
 
 /// What stands between a package manager and the script or program that it is told to run.
 const RUNNERS: &[&str] = &["run", "run-script", "exec", "dlx", "x"];
@@ -30,8 +30,7 @@ impl Cluster<'_> {
     pub fn package_manager<'p>(&self, process: &'p Process<'_>) -> Option<&'p str> {
         let (first, rest) = process.entry.command.split_first()?;
         let name = first.rsplit('/').next().filter(|name| holds(&PACKAGE_MANAGERS, name))?;
-        let has_hadoop = || process.container.image_name().is_some_and(|image| image.contains("hadoop"));
-        if name == "yarn" && (has_hadoop() || rest.iter().any(|word| OF_HADOOP.contains(&word.as_str()))) {
+        if name == "yarn" && rest.iter().any(|word| OF_HADOOP.contains(&word.as_str())) {
             return None;
         }
         let told =
@@ -71,7 +70,8 @@ impl Cluster<'_> {
     pub(in crate::cluster) fn depends_on_package(&self, container: ContainerRef<'_>, name: &str) -> bool {
         let has_it =
             |Package { json, .. }: &Package| json.get("dependencies").is_some_and(|all| all.get(name).is_some());
-        self.recipe_text(container).is_some_and(|(_, recipe)| recipe.contains("node"))
+        self.recipe_text(container)
+            .is_some_and(|(_, recipe)| recipe.rsplit("FROM ").next().is_some_and(|last| last.contains("node")))
             && self.packages_of(container).is_some_and(|packages| packages.first().is_some_and(has_it))
     }
 

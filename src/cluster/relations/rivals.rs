@@ -44,6 +44,7 @@ impl Cluster<'_> {
                 && !it.is_of_keda()
                 && self.are_rivals(first, *it)
                 && misgrouped_target(it.body).is_none()
+                && first.max.known().is_none_or(|most| it.minimum() <= Some(*most))
         };
         // One that is not known may be any.
         let floor = |it: Of<'_, Autoscaler>| it.minimum().unwrap_or(i64::MAX);

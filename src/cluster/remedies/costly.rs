@@ -69,7 +69,7 @@ impl Cluster<'_> {
             matches!(image.tag, None | Some("latest"))
                 && container.pull_policy.known().is_none_or(|policy| policy == "Always")
                 && (store == Some(container.index)
-                    || writes_to_own_claim(container)
+                    || container.mounts_of_own_claims().any(|mount| !mount.read_only)
                     || WITH_UPLOADS.contains(&image.name)
                     || holds(&MIGRATING, image.name))
         })
@@ -168,13 +168,15 @@ impl Cluster<'_> {
         // Overlays that cannot be built may leave the number as it is written.
         let pods = self.replicas_of(workload).lowest.or(workload.replicas.or(1));
         let is_alone = pods.is_none_or(|pods| pods == 1) && !workload.is_per_node();
-        let has_no_copy = || is_alone || (has_state() || workload.is_stateful()) && !self.gets_data_back(workload);
+        let has_no_copy = || is_alone || has_state() && !self.gets_data_back(workload);
         let has_no_place = || !self.has_data(workload) || only_keeps_records(workload);
         let is_lost = |mount: &Mount| {
             let may_be_for_data = speaks_of(mount, OF_DATA)
                 || mount.path.is_empty()
                 || mount.path.starts_with("/var/lib/") && has_state();
-            may_be_for_data && has_no_copy()
+            let is_of_member =
+                || workload.is_stateful() && has_no_place() && !speaks_of(mount, &["cache", "config", "tmp"]);
+            may_be_for_data && (has_no_copy() || is_of_member() && !self.gets_data_back(workload))
                 || is_alone && speaks_of(mount, OF_OWN_FILES) && !speaks_of(mount, &["cache", "static", "tmp"])
                 || speaks_of(mount, OF_QUEUES)
                 || self.is_named_for_uploads(workload, mount)
@@ -208,15 +210,6 @@ impl Cluster<'_> {
 /// Whether a path is called as one with files that somebody would miss.
 pub(crate) fn names_data(path: &str) -> bool {
     path.split(|it: char| !it.is_alphanumeric()).any(|word| OF_DATA.contains(&word) || OF_QUEUES.contains(&word))
-}
-
-/// Whether a container writes to a claim of `volumeClaimTemplates`, which is no volume of its pod.
-fn writes_to_own_claim(container: ContainerRef<'_>) -> bool {
-    let Some(pod) = container.workload.template.as_ref().filter(|_| container.workload.claim_templates > 0) else {
-        return false;
-    };
-    let is_of_pod = |mount: &Mount| pod.spec.volumes.iter().any(|it| it.name.known() == mount.volume.as_ref());
-    container.mounts.iter().any(|mount| !mount.read_only && !is_of_pod(mount))
 }
 
 /// Whether the pods of a workload have volumes that outlive them, and all of these are only read, or for logs and backups.

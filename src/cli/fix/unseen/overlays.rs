@@ -92,6 +92,7 @@ fn handed_to(command: &str) -> Option<String> {
         let mut words = command.split_whitespace().skip_while(|word| !wanted.contains(word));
         words.find(|word| !wanted.contains(word)).map(str::to_owned)
     };
-    let renderer = behind(&["--post-renderer"]).map(|script| folder_of(&script).to_owned());
+    let renderer =
+        behind(&["--post-renderer"]).filter(|it| it.contains('/')).map(|script| folder_of(&script).to_owned());
     renderer.or_else(|| behind(&[">", "--output-dir", "tee"]))
 }

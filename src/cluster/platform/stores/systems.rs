@@ -266,7 +266,9 @@ fn system_by_habits(container: ContainerRef<'_>) -> Option<&'static System> {
 pub(super) fn system_of(container: ContainerRef<'_>) -> Option<&'static System> {
     let system = system_by_image(container).or_else(|| system_by_habits(container))?;
     let is_among = |names: &dyn Fn(&str) -> bool| {
-        let mut words = without_hosts(container.container.words().flatten().flat_map(str::split_whitespace));
+        // A flag that ends its line has no value: `df -h`.
+        let lines = container.container.words().flatten().flat_map(|it| it.split_inclusive('\n'));
+        let mut words = without_hosts(lines.flat_map(|line| line.split(' '))).flat_map(str::split_whitespace);
         words.any(|word| names(word) || names(word.rsplit('/').next().unwrap_or(word)))
     };
     // The start script of an image runs another script in place of the server.

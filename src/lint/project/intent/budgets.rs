@@ -130,9 +130,17 @@ fn blocks_on_purpose<P: Copy>(sentence: &[(P, &str)]) -> Option<P> {
     let text: Vec<String> = words().map(|(_, word)| word).collect();
     let text = text.join(" ");
     let is_wanted = has(&["intentional", "deliberate", "voluntary"])
-        || ["on purpose", "by design", "s the point", "safety gate", "all automated evict", "all automatic evict"]
-            .iter()
-            .any(|phrase| text.contains(phrase));
+        || [
+            "on purpose",
+            "by design",
+            "'s the point",
+            " is the point",
+            "safety gate",
+            "all automated evict",
+            "all automatic evict",
+        ]
+        .iter()
+        .any(|phrase| text.contains(phrase));
     let is_block = |word: &str| ["block", "blocks", "blocked", "blocking"].contains(&word);
     // What is denied behind both the block and its purpose is something else.
     let purpose = words().position(|(_, word)| word.starts_with("intentional") || word.starts_with("deliberate"));
@@ -192,6 +200,7 @@ mod tests {
             ("Blocks every voluntary disruption until somebody moves the pod.", true),
             ("Drains block here on purpose", true),
             ("blocks evictions by design", true),
+            ("This blocks every drain, which defeats the point.", false),
             ("A drain will BLOCK until somebody scales up - that's the point.", true),
             ("Block all automated evictions;", true),
             ("One pod, so this allows 0 voluntary evictions.", true),
