@@ -41,7 +41,9 @@ pub use numbers::surge::{HeldClaim, Topology};
 pub use numbers::twice::{Need, Obstacle, Twice};
 pub(crate) use platform::alone::{BY_CHART, BY_COMMENT};
 pub use platform::argo::InvalidSpec;
-pub(crate) use platform::beside::{Beside, is_pipeline, loads_image};
+#[cfg(feature = "cli")]
+pub(crate) use platform::beside::loads_image;
+pub(crate) use platform::beside::{Beside, is_pipeline};
 pub use platform::beside::{Command, Repositories, Repository, TooOld, is_dockerfile, is_script};
 pub(crate) use platform::budgets::makes_budgets;
 pub use platform::deaf::{DeafProgram, Interpreter};
