@@ -3,7 +3,8 @@
 # variable: a part of an environment variable's name; image: a repository whose program does so by default, `*` as in
 # `shellless.yaml`. time: how the flag's or variable's value is read, if it is the time for which the program stays:
 # `duration` (`30s`), or `seconds`, where a number may stand alone. but: the name of an image in which the flag means
-# something else. at-most: the program ends sooner once it has no connection.
+# something else, or such a word in the variable's name. at-most: the program ends sooner once it has no connection.
+# package: one of npm that does so by default, and for how many seconds.
 - {flag: shutdown-delay, time: duration, source: "https://kubernetes.io/docs/reference/command-line-tools-reference/kube-apiserver/"}
 - {flag: shutdown-grace-period, but: opa, time: seconds, source: "https://github.com/kubernetes/ingress-nginx/blob/main/pkg/flags/flags.go"}
 - {flag: shutdown-wait-period, time: seconds, source: "https://www.openpolicyagent.org/docs/cli#run"}
@@ -24,12 +25,13 @@
 - {variable: SHUTDOWN_BLACKOUT_SECONDS, time: seconds, source: "https://docs.gitlab.com/charts/charts/gitlab/webservice/ (shutdown.blackoutSeconds)"}
 - {variable: SHUTDOWN_DELAY, time: duration, source: "a custom of applications"}
 - {variable: SHUTDOWN_WAIT, time: duration, source: "a custom of applications"}
-- {variable: DRAIN_DELAY, time: duration, source: "a custom of applications"}
+- {variable: DRAIN_DELAY, but: kured, time: duration, source: "a custom of applications"}
 - {variable: TERMINATION_DELAY, time: duration, source: "a custom of applications"}
 - {variable: PRESTOP_DELAY, time: duration, source: "a custom of applications"}
 - {variable: PRE_STOP_DELAY, time: duration, source: "a custom of applications"}
 - {flag: lameduck-period, time: duration, source: "https://vitess.io/docs/reference/programs/vtgate/"}
 - {variable: CONNECTION_MIN_TERMINATION_DEADLINE, time: duration, source: "https://github.com/agentgateway/agentgateway"}
+- {package: [lightship, 5], source: "https://github.com/gajus/lightship/blob/v9.1.0/src/factories/createLightship.ts (shutdownDelay)"}
 # Snowplow's collector takes events for 10 s more, by its `preTerminationPeriod`.
 - {image: "*snowplow/scala-stream-collector*", source: "https://docs.snowplow.io/docs/api-reference/stream-collector/configure/"}
 # Typha hands its clients over one at a time, for nearly all of the grace period.

@@ -105,7 +105,7 @@
 - name: Elasticsearch
   images: [elasticsearch, elasticsearch-oss, elasticsearch-wolfi]
   role:
-    settings: [node.roles, -Enode.roles, ELASTICSEARCH_NODE_ROLES, ELASTICSEARCH_NODE_TYPE, ES_SETTING_NODE_ROLES, node.master, -Enode.master, NODE_MASTER]
+    settings: [node.roles, -Enode.roles, ELASTICSEARCH_NODE_ROLES, ELASTICSEARCH_NODE_TYPE, ES_SETTING_NODE_ROLES, node.master, -Enode.master, NODE_MASTER, ES_SETTING_NODE_MASTER]
     voting: [master, "true"]
     default: true
     files: [elasticsearch.yml, elasticsearch/config, etc/elasticsearch]

@@ -138,6 +138,7 @@
   without:
     - node.roles=[]
     - node.master=false node.data=false
+    - ES_SETTING_NODE_MASTER=false ES_SETTING_NODE_DATA=false
     - ELASTICSEARCH_IS_DEDICATED_NODE=yes ELASTICSEARCH_NODE_ROLES=
     - ELASTICSEARCH_IS_DEDICATED_NODE=yes ELASTICSEARCH_NODE_ROLES=ingest
   servers: [elasticsearch]
@@ -222,6 +223,7 @@
   rootless: true
   made_by: [jenkins/jenkins]
   servers: [jenkins.sh, jenkins.war]
+  without: [agent.jar]
   folders: [/var/jenkins_home, /bitnami/jenkins]
   variables: [JENKINS_HOME]
   source: https://javadoc.jenkins.io/hudson/util/DoubleLaunchChecker.html

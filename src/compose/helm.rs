@@ -54,6 +54,7 @@ pub use keys::first;
 pub(crate) use marks::prints_definition;
 pub use marks::{Marked, mark, mark_with_ingredients};
 pub use place::{Chart, Dependency, Instance, TemplateFile, VALUES, ValuesFile, place};
+pub(crate) use recipe::depends_on;
 pub use recipe::{is_deprecated, is_published, is_recipe, oldest_kubernetes};
 pub use releases::{Kept, Package, Release, Start, ValuesFrom, Way, kept, only, orders_charts, releases};
 pub use remedies::{Remedy, Wish, apart, remedies};

@@ -768,6 +768,16 @@ fn lightship_waits_by_itself() {
 }
 
 #[test]
+fn an_image_is_built_from_the_package_of_its_name() {
+    for (name, is_found) in [("@harbour/ledger", false), ("docs", true)] {
+        let package = format!(r#"{{"name": "{name}", "dependencies": {{"lightship": "9"}}}}"#);
+        let files = [("Dockerfile", "FROM node:26\nCOPY . .\nCMD [\"./run\"]\n"), ("package.json", &package)];
+        let told = told(&files, "          image: ghcr.io/harbour/ledger:2.4.1");
+        assert_eq!(told.iter().any(|it| it.starts_with("missing-prestop-delay")), is_found, "{name}");
+    }
+}
+
+#[test]
 fn a_dockerfile_may_make_bash_its_shell() {
     for (link, blocks) in [("", true), ("RUN ln -sf /bin/bash /bin/sh\n", false)] {
         let recipe = format!("FROM python:3.14\nCOPY . .\n{link}CMD gunicorn tide:app\n");

@@ -19,9 +19,6 @@ use crate::hook::AfterStop;
 use crate::model::{Action, EnvVar};
 use crate::source::Span;
 
-/// Source: gajus/lightship 9.1 `src/factories/createLightship.ts`, the default of `shutdownDelay`.
-const LIGHTSHIP_DELAY: Duration = Duration::from_secs(5);
-
 impl Cluster<'_> {
     /// Whether the process itself goes on after the stop signal, as its flags, its environment or its image say, because it
     /// never hears of it, or because its hook sends it another signal and gives it time.
@@ -53,7 +50,14 @@ impl Cluster<'_> {
             || is_configured()
             || self.is_told_by_config_map(container, least)
             || self.has_delay_by_name(container, least)
-            || least <= LIGHTSHIP_DELAY && self.depends_on_package(container, "lightship")
+            || self.waits_by_package(container, least)
+    }
+
+    /// Whether a container's program needs a package that waits long enough by default.
+    fn waits_by_package(&self, container: ContainerRef<'_>, least: Duration) -> bool {
+        let mut waiting = OWN_DELAYS.iter().filter_map(|row| row.package.as_ref());
+        self.dependencies_of(container)
+            .is_some_and(|all| waiting.any(|(name, seconds)| least.as_secs() <= *seconds && all.contains(name)))
     }
 
     /// Whether a flag, a variable or a key in a file is called after such a delay, and has a time that is long enough. What a
@@ -117,6 +121,8 @@ struct OwnDelay {
     variable: Option<String>,
     #[serde(default)]
     image: Option<String>,
+    #[serde(default)]
+    package: Option<(String, u64)>,
     #[serde(default)]
     but: Option<String>,
     #[serde(default)]
@@ -204,10 +210,13 @@ pub(super) fn words_of(script: &str) -> impl Iterator<Item = &str> {
 /// The delay that a variable of this name asks for.
 fn delay_of_variable(name: &str) -> Option<&'static OwnDelay> {
     // `SHUTDOWN_WAIT_TIMEOUT` is a limit, and `IDLE_SHUTDOWN_DELAY` has nothing to do with the signal.
-    let is_other =
-        |rest: &str| rest.split('_').any(|word| ["IDLE", "JOBS", "KURED", "NODE", "TIMEOUT"].contains(&word));
-    let is_it = |known: &str| name.contains(known) && !name.split(known).any(is_other);
-    OWN_DELAYS.iter().find(|row| row.variable.as_deref().is_some_and(is_it))
+    const OTHERS: &[&str] = &["IDLE", "JOBS", "NODE", "TIMEOUT"];
+    OWN_DELAYS.iter().find(|row| {
+        let is_other =
+            |word| OTHERS.contains(&word) || row.but.as_ref().is_some_and(|it| it.eq_ignore_ascii_case(word));
+        let is_it = |known: &str| name.contains(known) && !name.split(known).flat_map(|it| it.split('_')).any(is_other);
+        row.variable.as_deref().is_some_and(is_it)
+    })
 }
 
 /// Whether a file of settings lets Traefik, Caddy, CoreDNS, Quarkus or HAProxy go on accepting requests after the stop signal.

@@ -3,8 +3,7 @@
 use std::time::Duration;
 
 use super::own_delay::{own_delays, stays_only_in_use};
-use crate::cluster::platform::data::{CONSOLES, holds};
-use crate::cluster::platform::image::{is_gateway_proxy, is_sidecar, only_follows, serves_others, watches};
+use crate::cluster::platform::image::{is_console, is_gateway_proxy, is_sidecar, only_follows, serves_others, watches};
 use crate::cluster::platform::workers::{is_called_a_worker, only_fetches};
 use crate::cluster::relations::exposure::probes;
 use crate::cluster::{Cluster, ContainerRef, Feature, WorkloadRef, whole_seconds};
@@ -97,8 +96,7 @@ impl Cluster<'_> {
                     && !self.is_upstream(container)
                     && !self.may_be_called_within(container)
         };
-        let is_console = || container.image_name().is_some_and(|name| holds(&CONSOLES, name));
-        is_sidecar(container.container) || only_watches || is_worker() || is_console()
+        is_sidecar(container.container) || only_watches || is_worker() || is_console(container.container)
     }
 
     /// Whether a container is there for clients, chores or a queue.

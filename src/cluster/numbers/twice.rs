@@ -1,5 +1,6 @@
 //! Whether two pods of a workload may run at once: beside one another for good, or while one replaces the other.
 
+use crate::cluster::platform::data::{STATUS_LEADERS, holds};
 use crate::cluster::platform::stores::{Data, Store};
 use crate::cluster::{BY_CHART, Cluster, ContainerRef, Distance, HeldClaim, Of, StrategyKind, WorkloadRef};
 use crate::model::{Amount, Container, Object, PodSpec, PodTemplate, Service, Spanned, Storage, Volume, WorkloadKind};
@@ -211,9 +212,8 @@ impl Cluster<'_> {
         }));
         let election = self.election_of(workload);
         let perhaps = |need, place, why: &str| Obstacle { need, place, why: why.to_owned() };
-        // The leaders of ingress-nginx and of F5's controller only write the status of Ingresses.
-        let is_of_f5 = |it: ContainerRef<'_>| matches!(it.image_name(), Some("nginx-ingress" | "nginx-plus-ingress"));
-        let all_serve = || self.containers(workload).any(|it| self.is_ingress_controller(it) || is_of_f5(it));
+        let is_listed = |it: ContainerRef<'_>| it.image_name().is_some_and(|name| holds(&STATUS_LEADERS, name));
+        let all_serve = || self.containers(workload).any(|it| self.is_ingress_controller(it) || is_listed(it));
         if let Some((false, place)) = election.filter(|_| !all_serve()) {
             // What answers clients may act only when it is asked, and do so several times at once.
             let need = if self.exposure_of(workload).is_some() { Need::Other } else { Need::Lead };
@@ -436,8 +436,9 @@ pub(super) fn writes(spec: &PodSpec, volume: &Volume) -> bool {
 const PLENTY: &[&str] = &["fuse", "kvm", "tun", "vhost", "null", "snd", "shared", "eni", "epc", "PrivateIPv4Address"];
 
 /// The same by their makers.
-/// Source: the `README.md` of kubevirt/bridge-marker, and of `cmd/sgx_plugin` in intel/intel-device-plugins-for-kubernetes.
-const OF_PLENTY: &[&str] = &[".network.kubevirt.io/", "sgx.intel.com/"];
+/// Source: the `README.md` of kubevirt/bridge-marker, of Mellanox/k8s-rdma-shared-dev-plugin, and of `cmd/sgx_plugin` in
+/// intel/intel-device-plugins-for-kubernetes.
+const OF_PLENTY: &[&str] = &[".network.kubevirt.io/", "rdma/", "sgx.intel.com/"];
 
 /// Parts of a GPU or a network card, which is there to be shared.
 const SHARES: &[&str] = &["gpumem", "gpu-mem", "gpucore", "gpu-core", "vcuda", "sriov"];

@@ -45,6 +45,12 @@ pub(in crate::cluster) const OWNERS: &[&str] = &[
 /// Programs that run the scripts of a `package.json`.
 pub(super) static PACKAGE_MANAGERS: LazyLock<Vec<Named>> =
     LazyLock::new(|| rows(include_str!("../../../data/package-managers.yaml")));
+/// What tells Hadoop's `yarn` from one of these.
+pub(super) static HADOOP_COMMANDS: LazyLock<Vec<Named>> =
+    LazyLock::new(|| rows(include_str!("../../../data/hadoop-commands.yaml")));
+/// Controllers whose leader only writes the status of objects, by the names of their images.
+pub(in crate::cluster) static STATUS_LEADERS: LazyLock<Vec<Named>> =
+    LazyLock::new(|| rows(include_str!("../../../data/status-leaders.yaml")));
 /// Ports of sidecars that a mesh puts into the pod.
 pub(in crate::cluster) static INJECTED_PORTS: LazyLock<Vec<Named>> =
     LazyLock::new(|| rows(include_str!("../../../data/injected-ports.yaml")));
@@ -140,6 +146,8 @@ mod tests {
     fn every_name_is_read() {
         for (list, text) in [
             (&PACKAGE_MANAGERS, include_str!("../../../data/package-managers.yaml")),
+            (&HADOOP_COMMANDS, include_str!("../../../data/hadoop-commands.yaml")),
+            (&STATUS_LEADERS, include_str!("../../../data/status-leaders.yaml")),
             (&INJECTED_PORTS, include_str!("../../../data/injected-ports.yaml")),
             (&NODE_LOCAL_CLASSES, include_str!("../../../data/node-local-classes.yaml")),
             (&ANNOUNCERS, include_str!("../../../data/announcers.yaml")),

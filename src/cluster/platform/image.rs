@@ -288,7 +288,13 @@ fn only_borrows_name(container: &Container) -> bool {
     let program = container.program().and_then(|it| it.rsplit('/').next());
     program.is_some_and(|it| it.ends_with("-cli") || OTHERS.contains(&it))
         || container.words().any(|word| word == Some("schedule:work"))
-        || container.image_name().is_some_and(|name| name.contains("syslog") || data::holds(&data::CONSOLES, name))
+        || container.image_name().is_some_and(|name| name.contains("syslog"))
+        || is_console(container)
+}
+
+/// Whether people look at a container's program now and then, or look after data with it.
+pub(in crate::cluster) fn is_console(container: &Container) -> bool {
+    container.image_name().is_some_and(|name| data::holds(&data::CONSOLES, name))
 }
 
 /// Whether a container is Istio's proxy: on the stop signal its agent lets Envoy serve on while it drains, 5 s by default.

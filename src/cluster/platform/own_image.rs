@@ -1,6 +1,7 @@
 //! Images that are built from a Dockerfile of the repository.
 
 use std::collections::BTreeSet;
+use std::sync::Arc;
 
 use super::beside::{Repository, is_called_after, is_dockerfile, is_foreign, is_private};
 use super::process::BARE;
@@ -46,10 +47,15 @@ impl Cluster<'_> {
 
     /// That Dockerfile's path and text.
     pub(super) fn recipe_text(&self, container: ContainerRef<'_>) -> Option<(String, String)> {
-        let image = Image::parse(container.container.image_or_pattern()?);
+        let (repository, path) = self.recipe_path(container)?;
+        self.read(&repository, &path).map(|text| (path, text))
+    }
+
+    /// Its repository, and its path there.
+    pub(super) fn recipe_path(&self, container: ContainerRef<'_>) -> Option<(Arc<Repository>, String)> {
         let repository = self.repository(container)?;
-        let path = self.recipe_of(&image, &repository)?;
-        Some((path.to_owned(), self.read(&repository, path)?))
+        let path = self.recipe_of(&Image::parse(container.container.image_or_pattern()?), &repository)?.to_owned();
+        Some((repository, path))
     }
 
     /// The Dockerfile of the repository that the image of a container is certainly built from, with its path. SIGTERM stops

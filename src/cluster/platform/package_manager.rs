@@ -6,7 +6,8 @@
 
 use serde_json::Value as Json;
 
-use super::data::{PACKAGE_MANAGERS, holds, version};
+use super::beside::Repository;
+use super::data::{HADOOP_COMMANDS, PACKAGE_MANAGERS, holds, version};
 use super::process::Process;
 use crate::cluster::{Cluster, ContainerRef};
 use crate::hook::Pid1;
@@ -14,10 +15,6 @@ use crate::hook::Pid1;
 /// What package managers do that ends by itself.
 const CHORES: &[&str] =
     &["install", "i", "ci", "add", "build", "config", "set", "cache", "audit", "test", "version", "--version"];
-
-/// The servers that Hadoop's own `yarn` starts.
-/// Source: <https://hadoop.apache.org/docs/stable/hadoop-yarn/hadoop-yarn-site/YarnCommands.html>
-const OF_HADOOP: &[&str] = &["historyserver", "nodemanager", "resourcemanager", "timelineserver"];
 
 /// What stands between a package manager and the script or program that it is told to run.
 const RUNNERS: &[&str] = &["run", "run-script", "exec", "dlx", "x"];
@@ -30,7 +27,7 @@ impl Cluster<'_> {
     pub fn package_manager<'p>(&self, process: &'p Process<'_>) -> Option<&'p str> {
         let (first, rest) = process.entry.command.split_first()?;
         let name = first.rsplit('/').next().filter(|name| holds(&PACKAGE_MANAGERS, name))?;
-        if name == "yarn" && rest.iter().any(|word| OF_HADOOP.contains(&word.as_str())) {
+        if name == "yarn" && rest.iter().any(|word| holds(&HADOOP_COMMANDS, word)) {
             return None;
         }
         let told =
@@ -50,7 +47,8 @@ impl Cluster<'_> {
         if manager == "pnpm" && arguments.first().is_some_and(|it| it == "exec") {
             return true;
         }
-        let Some(packages) = self.packages_of(container) else { return false };
+        let Some((repository, recipe)) = self.recipe_path(container) else { return false };
+        let packages: Vec<Package> = self.packages_around(&repository, &recipe).collect();
         let is_new = packages.iter().any(|Package { json, has_yarn_path }| {
             match json.get("packageManager").and_then(Json::as_str).and_then(|it| it.split_once('@')) {
                 Some((name @ "pnpm", number)) => name == manager && version(number) >= version("11.29"),
@@ -66,25 +64,28 @@ impl Cluster<'_> {
         is_new || manager != "yarn" && script().is_some_and(|it| it.split_whitespace().any(|word| word == "exec"))
     }
 
-    /// Whether a container runs a program of the repository that needs a package of npm.
-    pub(in crate::cluster) fn depends_on_package(&self, container: ContainerRef<'_>, name: &str) -> bool {
-        let has_it =
-            |Package { json, .. }: &Package| json.get("dependencies").is_some_and(|all| all.get(name).is_some());
-        self.recipe_text(container)
-            .is_some_and(|(_, recipe)| recipe.rsplit("FROM ").next().is_some_and(|last| last.contains("node")))
-            && self.packages_of(container).is_some_and(|packages| packages.first().is_some_and(has_it))
+    /// The packages of npm that a container's program needs, if the repository has it: by the Dockerfile of its image, or as
+    /// the package at the top, which is called as the image is.
+    pub(in crate::cluster) fn dependencies_of(&self, container: ContainerRef<'_>) -> Option<Vec<String>> {
+        let known = self.recipe_path(container);
+        let is_known = known.is_some();
+        let (repository, recipe) = known.or_else(|| Some((self.repository(container)?, "Dockerfile".to_owned())))?;
+        let Package { json, .. } = self.packages_around(&repository, &recipe).next()?;
+        let name = json.get("name").and_then(Json::as_str).and_then(|it| it.rsplit('/').next());
+        let is_its = is_known || name.is_some() && name == container.image_name();
+        let runs_node = |text: String| text.rsplit("FROM ").next().is_some_and(|last| last.contains("node"));
+        let all = json.get("dependencies")?.as_object()?;
+        (is_its && self.read(&repository, &recipe).is_some_and(runs_node)).then(|| all.keys().cloned().collect())
     }
 
-    /// The packages that the Dockerfile of a container's image is in, from the inside.
-    fn packages_of(&self, container: ContainerRef<'_>) -> Option<Vec<Package>> {
-        let ((recipe, _), repository) = (self.recipe_text(container)?, self.repository(container)?);
-        let folders = recipe.rmatch_indices('/').filter_map(|(at, _)| recipe.get(..=at)).chain([""]);
-        let package = |folder: &str| {
-            let read = |name: &str| self.read(&repository, &format!("{folder}{name}"));
+    /// The packages that a file is in, from the inside.
+    fn packages_around(&self, repository: &Repository, file: &str) -> impl Iterator<Item = Package> {
+        let folders = file.rmatch_indices('/').filter_map(|(at, _)| file.get(..=at)).chain([""]);
+        folders.filter_map(move |folder| {
+            let read = |name: &str| self.read(repository, &format!("{folder}{name}"));
             let json = serde_json::from_str(&read("package.json")?).ok()?;
             Some(Package { json, has_yarn_path: read(".yarnrc.yml").is_some_and(|it| it.contains("yarnPath")) })
-        };
-        Some(folders.filter_map(package).collect())
+        })
     }
 }
 

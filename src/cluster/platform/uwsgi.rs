@@ -38,7 +38,8 @@ impl Cluster<'_> {
                 // `$OPTIONS` may hold any, `:$PORT` none.
                 || option.starts_with('$')
                 || word.contains('@')
-                || UWSGI_FILES.iter().any(|kind| word.strip_suffix(kind).is_some_and(|rest| rest.ends_with('.')))
+                // A section may follow the name of a file: `app.ini:prod`.
+                || word.split(':').any(|part| part.rsplit_once('.').is_some_and(|(_, end)| UWSGI_FILES.contains(&end)))
         };
         // uWSGI takes each of its options from a variable as well.
         let by_environment = container.env_from

@@ -42,6 +42,7 @@ impl Cluster<'_> {
         let counts = |it: &Of<'_, Autoscaler>| {
             !first.is_of_keda()
                 && !it.is_of_keda()
+                && it.minimum() != first.minimum()
                 && self.are_rivals(first, *it)
                 && misgrouped_target(it.body).is_none()
                 && first.max.known().is_none_or(|most| it.minimum() <= Some(*most))

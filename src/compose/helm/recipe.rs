@@ -26,6 +26,12 @@ pub fn is_published(recipe: &str) -> bool {
     recipe.lines().any(|line| ["home:", "icon:", "maintainers:", "sources:"].iter().any(|key| line.starts_with(key)))
 }
 
+/// Whether a chart depends on one of a name, or in a folder of that name, as its recipe says.
+pub(crate) fn depends_on(recipe: &str, name: &str) -> bool {
+    let all = recipe.split_once("dependencies:").map_or("", |(_, all)| all);
+    all.split(|letter: char| !letter.is_alphanumeric() && !"-_.".contains(letter)).any(|word| word == name)
+}
+
 /// Where `>=1.25.0-0 <1.31`, `^1.25`, `1.25 - 1.30` and the like begin.
 fn lower_end(range: &str) -> Option<Version> {
     let range = range.replace("> ", ">").replace("= ", "=").replace("< ", "<");

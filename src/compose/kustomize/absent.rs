@@ -83,7 +83,7 @@ impl<'s> Kustomize<'s> {
             );
         }
         let (step, cost) = if self.is_all_missing(level) {
-            ("write `resources: []`", "; a sync that prunes then deletes all that it had")
+            ("write `resources: []`", "; with an empty list, a sync that prunes deletes all that it had")
         } else {
             ("remove it", "")
         };

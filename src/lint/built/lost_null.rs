@@ -1,7 +1,7 @@
 //! Help that takes a value away by `null`, where that may not reach the chart.
 
 use super::carry::Carrier;
-use crate::compose::helm::is_recipe;
+use crate::compose::helm::{depends_on, is_recipe};
 use crate::lint::File;
 use crate::source::{SourceId, Span, folder_of, is_called_a_partial};
 use crate::words::noted;
@@ -36,9 +36,10 @@ impl Carrier<'_> {
         };
         let name = chart.rsplit('/').next().unwrap_or(chart);
         let takes_it = |file: &File| {
-            let folder = folder_of(file.source.location());
-            let names_it = |text: &str| text.split_once("dependencies:").is_some_and(|(_, all)| all.contains(name));
-            is_recipe(file.source.location()) && folder != chart && file.whole_text().is_some_and(names_it)
+            let location = file.source.location();
+            is_recipe(location)
+                && folder_of(location) != chart
+                && file.whole_text().is_some_and(|it| depends_on(it, name))
         };
         self.world.rendering.templates.iter().filter_map(|id| self.project.file(*id)).any(takes_it)
     }

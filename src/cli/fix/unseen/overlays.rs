@@ -1,51 +1,43 @@
 //! The patches that a chart meets on its way through Kustomize: as one of `helmCharts`, as a file that a script prints it into,
 //! or by a post-renderer.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
-
-use serde_yaml::Value;
 
 use super::effect::{Effect, commands, folder_named};
 use super::takers::{items, parsed};
 use crate::cli::beside::read;
 use crate::compose::helm::{Call, patches_in};
-use crate::compose::kustomize::join;
+use crate::compose::kustomize::{NamedAs, join};
+use crate::compose::roots::{Recipe, Recipes, parts};
 use crate::model::may_meet_a_fix;
 use crate::source::folder_of;
 
 /// What a walk through a repository has met of that. Paths count from its top.
 #[derive(Default)]
 pub(super) struct Overlays {
-    recipes: Vec<Recipe>,
+    recipes: Recipes,
+    /// The kustomizations with a patch that may meet a fix, by their folders.
+    patchers: BTreeMap<String, PathBuf>,
     /// The name of each chart that Kustomize gets, and the file or the folder where it finds it.
     handed: BTreeSet<(String, String)>,
-}
-
-struct Recipe {
-    file: PathBuf,
-    folder: String,
-    /// The files and folders that it takes.
-    parts: Vec<String>,
-    components: Vec<String>,
-    /// Whether one of its patches may meet a fix.
-    patches: bool,
 }
 
 impl Overlays {
     /// Takes in a kustomization.
     pub(super) fn add_recipe(&mut self, file: &Path, path: &str, text: &str) {
+        const KEYS: [(&str, NamedAs); 3] =
+            [("bases", NamedAs::Resource), ("components", NamedAs::Component), ("resources", NamedAs::Resource)];
         let (recipe, folder) = (parsed(text), folder_of(path));
         let charts = items(&recipe, "helmCharts").filter_map(|item| item.get("name")?.as_str());
         self.handed.extend(charts.map(|chart| (chart.to_owned(), folder.to_owned())));
-        let paths = |keys: &[&str]| {
-            let named = keys.iter().flat_map(|key| items(&recipe, key));
-            named.filter_map(Value::as_str).filter_map(|part| join(folder, part)).collect()
-        };
-        let (parts, components) = (paths(&["bases", "components", "resources"]), paths(&["components"]));
+        let named = KEYS.into_iter().flat_map(|(key, role)| items(&recipe, key).map(move |item| (item, role)));
+        let names = named.filter_map(|(item, role)| Some((join(folder, item.as_str()?)?, role))).collect();
+        self.recipes.insert(folder.to_owned(), Recipe { names, ..Recipe::default() });
         let beside = |patch: &str| read(&file.with_file_name(patch));
-        let patches = text.contains("patches") && patches_in(text, &beside).iter().any(|it| may_meet_a_fix(&it.text));
-        self.recipes.push(Recipe { file: file.to_owned(), folder: folder.to_owned(), parts, components, patches });
+        if text.contains("patches") && patches_in(text, &beside).iter().any(|it| may_meet_a_fix(&it.text)) {
+            self.patchers.insert(folder.to_owned(), file.to_owned());
+        }
     }
 
     /// Takes in a script or a pipeline. It runs at the top, or in its own folder.
@@ -60,28 +52,21 @@ impl Overlays {
         }
     }
 
-    /// What the files with such patches do.
+    /// What the files with such patches do to the charts that they take, by way of others or not.
     pub(super) fn effects(&self) -> impl Iterator<Item = (&Path, Effect)> {
-        self.handed.iter().filter_map(|(chart, path)| Some((self.patcher_of(path)?, Effect::Values(chart.clone()))))
-    }
-
-    /// A kustomization with patches for what is at a path: one that takes it, by way of others or not, or a component of one.
-    fn patcher_of(&self, path: &str) -> Option<&Path> {
-        let is_inside = |part: &String| !path.is_empty() && Path::new(part).starts_with(path);
-        let mut due: Vec<&Recipe> =
-            self.recipes.iter().filter(|it| it.folder == path || it.parts.iter().any(is_inside)).collect();
-        let mut seen = BTreeSet::new();
-        while let Some(recipe) = due.pop() {
-            if !seen.insert(&recipe.folder) {
-                continue;
-            }
-            let components = self.recipes.iter().filter(|it| recipe.components.contains(&it.folder));
-            if let Some(patcher) = components.chain([recipe]).find(|it| it.patches) {
-                return Some(&patcher.file);
-            }
-            due.extend(self.recipes.iter().filter(|it| it.parts.contains(&recipe.folder)));
-        }
-        None
+        let recipes = self.recipes.iter().take_while(|_| !self.handed.is_empty());
+        let patched = recipes.filter_map(|(folder, recipe)| {
+            let components = recipe.names.iter().filter(|(_, role)| *role == NamedAs::Component).map(|(path, _)| path);
+            let patcher = components.chain([folder]).find_map(|it| self.patchers.get(it))?;
+            Some((patcher.as_path(), parts(&self.recipes, folder)))
+        });
+        patched.flat_map(|(patcher, parts)| {
+            let takes = move |path: &str| {
+                parts.contains(path) || !path.is_empty() && parts.iter().any(|it| Path::new(it).starts_with(path))
+            };
+            let taken = self.handed.iter().filter(move |(_, path)| takes(path));
+            taken.map(move |(chart, _)| (patcher, Effect::Values(chart.clone())))
+        })
     }
 }
 

@@ -2,7 +2,7 @@
 
 use std::borrow::Cow;
 
-use super::programs::Program;
+use super::programs::{PROGRAMS, Program};
 use crate::cluster::platform::mounted::Variable;
 use crate::cluster::{Cluster, ContainerRef, Process};
 use crate::hook::{Pid1, unwrapped};
@@ -202,7 +202,8 @@ impl<'c> Start<'c> {
             return Some(Arguments { words: own.flatten().map(borrowed).collect(), are_all: true });
         }
         let is_image = self.image.is_some_and(|image| program.runs.iter().any(|name| name == image));
-        if !is_image && !self.shows(program) {
+        let runs_other = || PROGRAMS.iter().any(|other| commands().any(|it| behind(it, &other.runs).is_some()));
+        if !is_image && !self.shows(program) || runs_other() {
             return None;
         }
         words.extend(commands().next_back()?.iter().map(borrowed));
