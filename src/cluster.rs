@@ -80,8 +80,9 @@ pub use relations::near_miss::NearMiss;
 pub use relations::overlap::Overlap;
 pub use relations::ports::{PortUser, UnknownPort, are_at_odds, is_quoted_number, may_stand_for, port_name_mistake};
 pub use relations::purpose::Purpose;
-pub(crate) use relations::purpose::{is_for_users, speaks_for};
+pub(crate) use relations::purpose::{are_namesakes, is_for_users, speaks_for};
 pub use relations::release::ReleaseLabel;
+pub(crate) use relations::release::names_release;
 pub(crate) use relations::reliance::OF_OTHERS;
 pub use relations::reliance::Reliance;
 pub use relations::scope::Distance;
@@ -89,13 +90,13 @@ pub use relations::select::Match;
 pub use relations::server_side::ServerSideApplier;
 pub use relations::webhooks::SelfBlocking;
 pub(crate) use relations::{is_patch, is_whole};
-pub(crate) use remedies::GRACE;
 pub(crate) use remedies::costly::names_data;
 pub(crate) use remedies::delays::{BY_SLEEP, OTHER_IMAGE};
 pub(crate) use remedies::evictions::{FOR_MINIMUM, NO_MINIMUM};
 pub use remedies::selector::{select_new, select_old};
 pub(crate) use remedies::updates::after_saving;
 pub(crate) use remedies::woken::woken_field;
+pub(crate) use remedies::{GRACE, is_grace};
 pub use remedies::{allow, set_here, unquoted};
 pub(crate) use signs::{Sign, blocks_of, values_of};
 
@@ -153,6 +154,8 @@ pub struct Cluster<'o> {
     gists: platform::unwritten::Gists,
     /// The programs of each object's containers that do not know SIGTERM, alike: to find one takes reading its source code.
     deaf: Vec<OnceLock<Vec<(u32, DeafProgram)>>>,
+    /// The container of each whose source code starts jobs by a clock, alike.
+    clocks: Vec<OnceLock<Option<Span>>>,
     /// The number of the Service through which clients reach each workload, likewise.
     exposures: Vec<OnceLock<Option<u32>>>,
     /// The same for each of its regular containers.
@@ -351,6 +354,7 @@ impl<'o> Cluster<'o> {
             unwritten: objects.iter().map(|_| OnceLock::new()).collect(),
             gists: platform::unwritten::Gists::default(),
             deaf: objects.iter().map(|_| OnceLock::new()).collect(),
+            clocks: objects.iter().map(|_| OnceLock::new()).collect(),
             exposures: objects.iter().map(|_| OnceLock::new()).collect(),
             reached: objects.iter().map(|_| OnceLock::new()).collect(),
             traffic: objects.iter().map(|_| OnceLock::new()).collect(),
@@ -459,6 +463,7 @@ impl<'o> Cluster<'o> {
         self.entrypoints = OnceLock::new();
         self.unwritten.iter_mut().for_each(|known| *known = OnceLock::new());
         self.deaf.iter_mut().for_each(|programs| *programs = OnceLock::new());
+        self.clocks.iter_mut().for_each(|clock| *clock = OnceLock::new());
     }
 
     /// Lets rules go only through the objects of some files, and whatever is related to one of them, at any number of

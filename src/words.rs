@@ -12,6 +12,12 @@ mod near_miss;
 pub(crate) use crate::model::{kubectl, resource};
 pub(crate) use near_miss::{OR_ON_PODS, Stray, in_other_namespace};
 
+/// What stands between the path and the line in help that is about a script or a Dockerfile.
+pub(crate) const AT_LINE: &str = "`, line ";
+
+/// How help begins for a quota that is too small.
+pub(crate) const RAISE_QUOTA: &str = "raise the quota";
+
 /// What is said of a label of pods for which their selector has another value.
 pub(crate) const OF_THE_PODS: &str = "what the pods have";
 

@@ -45,6 +45,11 @@ pub(super) fn repositories(mut files: Vec<PathBuf>) -> Repositories {
         let known = listening.entry((folder.to_owned(), interpreter));
         *known.or_insert_with(|| programs::handles_stop(Path::new(folder), interpreter))
     };
+    let found: Mutex<HashMap<(String, &str), bool>> = Mutex::default();
+    let finds = move |folder: &str, word| {
+        let mut found = found.lock().unwrap_or_else(PoisonError::into_inner);
+        *found.entry((folder.to_owned(), word)).or_insert_with(|| programs::has_line(Path::new(folder), word))
+    };
     let (played_in, stoppers_in) = (once_a_path(called::played_in), once_a_path(called::stoppers_in));
     let commands_in = once_a_path(called::commands_in);
     let commands_above = once_a_path(move |manifest| called::commands_above(manifest, &commands_in));
@@ -66,6 +71,7 @@ pub(super) fn repositories(mut files: Vec<PathBuf>) -> Repositories {
     repositories
         .with_fillers(move |manifest| programs::filler_of(Path::new(manifest), &code_in))
         .with_listeners(listens)
+        .with_finders(finds)
 }
 
 /// Who tells what is too old in a cluster that one of some files makes, in the repository of a manifest, or that a README

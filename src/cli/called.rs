@@ -320,6 +320,7 @@ fn paths(text: &str) -> Vec<(String, bool)> {
             let words = command.split([' ', '\t', '"', '\'', '`', ',', '(', ')']).filter(|word| !word.is_empty());
             let words: Vec<&str> = words.skip_while(|word| !is_builder(word)).collect();
             let is_built = words.iter().skip(1).any(|word| OF_KUSTOMIZATIONS.contains(word));
+            let is_of_helm = words.first().is_some_and(|builder| builder.to_ascii_lowercase().contains("helm"));
             let words = words.windows(2).filter_map(|pair| match pair {
                 [before, word] if !OF_VALUES.contains(before) => Some(*word),
                 _ => None,
@@ -328,7 +329,9 @@ fn paths(text: &str) -> Vec<(String, bool)> {
             let words = words.skip_while(|word| VERBS.contains(word)).enumerate();
             // A single dot is a path only in the first place; elsewhere a sentence ends.
             let words = words.map(|(at, word)| if at == 0 && word == "." { word } else { word.trim_end_matches('.') });
-            paths.extend(words.filter(|word| !word.is_empty()).map(|word| (word.to_owned(), is_built)));
+            let words: Vec<&str> = words.filter(|word| !word.is_empty()).collect();
+            let has_release = is_of_helm && matches!(*words, [first, _, ..] if !first.contains(['/', '.']));
+            paths.extend(words.iter().skip(has_release.into()).map(|word| ((*word).to_owned(), is_built)));
         }
     }
     let built = paths.iter().filter(|(_, is_built)| *is_built);
@@ -381,7 +384,7 @@ mod tests {
         let built: Vec<&str> = found.iter().filter(|(_, is_built)| *is_built).map(|(path, _)| path.as_str()).collect();
         assert_eq!(built, ["deploy/overlays/prod", "${TOP}/config/crd", "overlays/$ENV", "."]);
         let others: Vec<&str> = found.iter().filter(|(_, is_built)| !is_built).map(|(path, _)| path.as_str()).collect();
-        assert_eq!(others, ["shop", "charts/shop", "${KIND}"]);
+        assert_eq!(others, ["charts/shop", "${KIND}"]);
     }
 
     #[test]

@@ -1,4 +1,4 @@
-//! Programs beside the manifests: whether they read these as templates, and whether they handle SIGTERM.
+//! Programs beside the manifests: whether they read these as templates, whether they handle SIGTERM, and what else they say.
 //!
 //! Nobody looks at them before an answer depends on it: a manifest has a mistake that its author would have noticed, or a
 //! container may stop too early.
@@ -97,6 +97,17 @@ const LONGEST_PROGRAM: u64 = 4 * 1024 * 1024;
 
 /// Whether the source code in a folder handles SIGTERM; `None` where there is none, or too much of it.
 pub(super) fn handles_stop(folder: &Path, interpreter: Interpreter) -> Option<bool> {
+    any_program(folder, interpreter.manifests(), |name, text| interpreter.handles_stop(name, text))
+}
+
+/// Whether one of its lines begins with a word.
+pub(super) fn has_line(folder: &Path, word: &str) -> bool {
+    let has_it = |text: &str| text.contains(word) && text.lines().any(|line| line.trim_start().starts_with(word));
+    any_program(folder, &[], |_, text| has_it(text)) == Some(true)
+}
+
+/// Whether something holds for the name and the text of one of its files, or of some `others`.
+fn any_program(folder: &Path, others: &[&str], holds: impl Fn(&str, &str) -> bool) -> Option<bool> {
     let mut folders = vec![folder.to_owned()];
     let (mut files, mut programs) = (0, 0);
     while let Some(folder) = folders.pop() {
@@ -111,7 +122,7 @@ pub(super) fn handles_stop(folder: &Path, interpreter: Interpreter) -> Option<bo
                 continue;
             }
             let is_code = is_program(&name);
-            if !kind.is_file() || !is_code && !interpreter.manifests().contains(&name.as_str()) {
+            if !kind.is_file() || !is_code && !others.contains(&name.as_str()) {
                 continue;
             }
             programs += usize::from(is_code);
@@ -119,7 +130,7 @@ pub(super) fn handles_stop(folder: &Path, interpreter: Interpreter) -> Option<bo
                 return None;
             }
             let text = read_up_to(&entry.path(), LONGEST_PROGRAM);
-            if text.is_some_and(|text| interpreter.handles_stop(&name, &text)) {
+            if text.is_some_and(|text| holds(&name, &text)) {
                 return Some(true);
             }
         }

@@ -5,6 +5,7 @@ pub(super) mod argo;
 mod asked_again;
 pub(super) mod beside;
 pub(super) mod budgets;
+mod clocks;
 mod cni;
 pub(super) mod data;
 pub(super) mod deaf;

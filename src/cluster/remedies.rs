@@ -30,6 +30,11 @@ use crate::source::Span;
 /// The field of the grace period.
 pub(crate) const GRACE: &str = "terminationGracePeriodSeconds";
 
+/// Whether that field stands at a place of a text.
+pub(crate) fn is_grace(text: &str, place: Span) -> bool {
+    text.get(place.start as usize..).is_some_and(|rest| rest.starts_with(GRACE))
+}
+
 impl Cluster<'_> {
     /// A longer grace period. Safe, except where it would not be granted.
     pub fn raise_grace(&self, workload: WorkloadRef<'_>, seconds: u64) -> Option<Repair> {

@@ -19,6 +19,8 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         let waits = readiness.initial_delay.place().unwrap_or_else(|| readiness.block.place());
         let period = liveness.seconds_between().unwrap_or(1).max(1);
         let failures = startup_failures(ready, period);
+        let timeout = liveness.timeout.known().filter(|seconds| **seconds > 1);
+        let timeout = timeout.map_or_default(|seconds| format!(" `timeoutSeconds: {seconds}`,"));
         out.push(
             Finding::at(
                 liveness.block.place(),
@@ -30,7 +32,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
             .label(format!("gives up after {killed} s"))
             .because(waits, format!("the readiness probe waits for {ready} s"))
             .help(format!(
-                "add a `startupProbe` with the liveness probe's check, `periodSeconds: {period}` and `failureThreshold: {failures}`"
+                "add a `startupProbe` with the liveness probe's check,{timeout} `periodSeconds: {period}` and `failureThreshold: {failures}`"
             ))
             .about(container.subject()),
         );

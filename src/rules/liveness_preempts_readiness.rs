@@ -1,4 +1,4 @@
-use crate::cluster::Cluster;
+use crate::cluster::{Cluster, PortUser};
 use crate::finding::Finding;
 use crate::repair::Repair;
 
@@ -12,6 +12,10 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
             continue;
         }
         if cluster.only_works_off(container.workload) && !cluster.is_exposed(container) {
+            continue;
+        }
+        // A probe without its port never runs.
+        if cluster.unknown_ports(container).iter().any(|it| it.user == PortUser::Liveness) {
             continue;
         }
         let enough = failures_for(unready.saturating_mul(3), liveness.seconds_between_unanswered().unwrap_or(1));

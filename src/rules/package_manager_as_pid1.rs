@@ -18,6 +18,10 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         // A script may have other work to do first, too.
         let example = match process.entry.shell {
             Some(_) => format!("`exec node server.js` in place of `{}`", process.short_command()),
+            None if process.starter.is_some() => "`[\"node\", \"server.js\"]` in the Dockerfile".to_owned(),
+            None if container.command.is_some() && container.args.is_some() => {
+                "`command: [node]` with `args: [server.js]`".to_owned()
+            }
             None => format!("`{field}: [node, server.js]`"),
         };
         let exec = if process.entry.shell.is_some() { ", and with `exec` in front" } else { "" };

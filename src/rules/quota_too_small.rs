@@ -1,6 +1,7 @@
 use crate::cluster::{Cluster, Lack};
 use crate::finding::{Finding, Severity};
 use crate::model::as_quantity;
+use crate::words::RAISE_QUOTA;
 
 pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
     for quota in cluster.quotas() {
@@ -35,7 +36,7 @@ fn numbers(Lack { quota, name, hard, used, .. }: &Lack) -> String {
 
 fn raise(lacks: &[Lack]) -> String {
     let needed = |it: &Lack| format!("`{}: {}`", it.name, as_quantity(it.written.saturating_add(it.more)));
-    format!("raise the quota to at least {}", lacks.iter().map(needed).collect::<Vec<_>>().join(", "))
+    format!("{RAISE_QUOTA} to at least {}", lacks.iter().map(needed).collect::<Vec<_>>().join(", "))
 }
 
 fn weighed(mut finding: Finding, lack: &Lack) -> Finding {

@@ -1,4 +1,4 @@
-use crate::cluster::{Cluster, MissedMember, NearMiss, Of};
+use crate::cluster::{Cluster, MissedMember, NearMiss, Of, names_release};
 use crate::finding::{Finding, Severity};
 use crate::model::{Label, Service, ServicePort, typing_mistakes};
 use crate::words::Stray;
@@ -67,6 +67,13 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
                 near.workload().title()
             );
             finding = finding.help(help).repair(None);
+        }
+        if let NearMiss::OneLabel { key, actual: Some(actual), .. } = &near
+            && let Some(help) = finding.help.as_mut().filter(|_| names_release(key, actual))
+        {
+            help.push_str(&format!(
+                "; while the old pods still run, take `{key}` out of the selector instead, if no other pods have the rest: with the new value it lets go of them before a new one is ready"
+            ));
         }
         // A StatefulSet had to name a Service, whether or not anybody calls it.
         let is_called = service.ports.is_empty() || !service.ports.iter().all(ServicePort::is_dummy);

@@ -1,6 +1,7 @@
 use crate::cluster::{Blocked, Cluster, Process, Starter, is_script};
 use crate::finding::{Finding, Severity};
 use crate::hook::Frame;
+use crate::words::AT_LINE;
 
 pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
     for process in cluster.processes() {
@@ -63,7 +64,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
                 let outer = called_as.as_ref().map_or_default(|it| format!(", and `exec` where a shell calls `{it}`"));
                 (
                     finding.label(format!("`{path}:{line}` starts `{program}`")),
-                    format!("{advice} in `{path}`, line {line}{outer}"),
+                    format!("{advice} in `{path}{AT_LINE}{line}{outer}"),
                 )
             }
             None if process.entry.command.iter().take(2).any(|it| is_script(it)) && process.is_last() => {

@@ -33,7 +33,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         let later = cluster.grace_once_delayed(container).filter(|more| more.unsigned_abs() > enough);
         let later = later.map_or(String::new(), |more| format!("; with a preStop delay it needs {more}"));
         finding = match cluster.leave_spot(container.workload, whole_seconds(ends)) {
-            Some(elsewhere) => finding.help(elsewhere),
+            Some(elsewhere) => finding.help(format!("{elsewhere}; there set `terminationGracePeriodSeconds: {enough}`")),
             None if cluster.would_wait_out_grace(container.workload) => finding.help(format!(
                 "first let SIGTERM reach the program, or the gap of each update lasts the whole grace period; then set `terminationGracePeriodSeconds: {enough}`"
             )),

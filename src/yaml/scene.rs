@@ -352,7 +352,7 @@ impl Scene<'_> {
         if let Some(colon) = self.tight_colon(above.clone()) {
             return missing_blank(self.span(colon..colon + 1));
         }
-        if let Some(dash) = self.tight_dash(above) {
+        if let Some(dash) = self.tight_dash(above.clone()) {
             return SyntaxError::new(self.span(dash..dash + 1), "a blank is missing after `-`")
                 .help("write `- key: value` with a blank");
         }
@@ -363,6 +363,11 @@ impl Scene<'_> {
                 "an item stands below a line that already has a value",
             )
             .help("write the key of its list above it, or align it with the other items of that");
+        }
+        let depth = |line: Range<usize>| indentation(self.text.get(line).unwrap_or(""));
+        if depth(above.clone()) == 0 && key - line.start > 2 && depth(self.line_above(above.start)) > 2 {
+            return SyntaxError::new(self.span(above), "this line is not indented, in the middle of a block")
+                .help("indent it as far as the keys that it belongs with");
         }
         SyntaxError::new(self.span(key..at.max(key)), "a key stands below a line that already has a value")
             .help("align it with the keys beside it; or, if it belongs below that line, remove the value there")

@@ -214,3 +214,32 @@ fn an_application_that_a_chart_prints_tells_how_its_folder_is_applied() {
         assert_eq!(report["diagnostics"].as_array().unwrap().len(), findings, "{path} {is_built}");
     }
 }
+
+#[test]
+fn the_value_is_shown_that_sets_the_grace_period() {
+    let Some((project, write)) = chart() else { return };
+    let web = web_with("lifecycle: {preStop: {sleep: {seconds: 30}}}");
+    let grace = "      terminationGracePeriodSeconds: {{ .Values.wait }}\n      containers:";
+    write("charts/web/templates/web.yaml", &web.replace("      containers:", grace));
+    write("charts/web/values.yaml", "wait: 45\n");
+    write("charts/web/values-prod.yaml", "wait: 20\n");
+    let said = print(project.path(), &["--output-format=full", "--select=prestop-exceeds-grace-period"]);
+    let said = String::from_utf8_lossy(&said);
+    assert!(said.contains("wait: 20") && said.contains("set by `wait`"), "{said}");
+}
+
+#[test]
+fn releases_that_are_called_after_environments_have_their_own_numbers() {
+    let Some((project, write)) = chart() else { return };
+    let budget = "apiVersion: policy/v1\nkind: PodDisruptionBudget\nmetadata:\n  name: web-{{ .Values.stage }}\n\
+                  spec:\n  minAvailable: {{ .Values.pods }}\n  selector: {matchLabels: {app: web}}\n---\n\
+                  apiVersion: apps/v1\nkind: Deployment\nmetadata: {name: web}\nspec:\n  replicas: {{ .Values.pods }}\n  \
+                  selector: {matchLabels: {app: web}}\n  template:\n    metadata: {labels: {app: web}}\n    \
+                  spec: {containers: [{name: web, image: 'example/web:1'}]}\n";
+    write("charts/web/templates/web.yaml", budget);
+    write("charts/web/values.yaml", "stage: staging\npods: 2\n");
+    write("charts/web/values-prod.yaml", "stage: prod\npods: 3\n");
+    let said = print(project.path(), &["--output-format=concise", "--select=pdb-blocks-eviction"]);
+    let said = String::from_utf8_lossy(&said);
+    assert!(said.contains("of 3 pods") && said.contains("of 2 pods"), "{said}");
+}

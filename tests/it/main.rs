@@ -39,6 +39,7 @@ mod model;
 mod overlay_help;
 mod pages;
 mod picture;
+mod programs;
 mod prose;
 mod registry;
 mod robustness;

@@ -19,6 +19,7 @@ use super::texts::Texts;
 use crate::cli::helm::{Helm, Refusal};
 use crate::cli::origins::CHART;
 use crate::cli::paths::slashes;
+use crate::cluster::is_grace;
 use crate::compose::helm::{self, Dependency, Instance, Remedy, TemplateFile, ValuesFile, Wish};
 use crate::compose::{Open, Rendering};
 use crate::config::{Config, Settings};
@@ -350,7 +351,10 @@ fn findings(text: &str, config: &Config) -> Vec<Range<u32>> {
     // One rule may silence another one, so that fewer find more.
     let chosen = Config { exemptions: Vec::new(), ..config.clone() };
     let find = |config: Config| {
-        check(text, Config { audit: true, ..config }).map(|it| it.finding.span.start..it.finding.span.end)
+        check(text, Config { audit: true, ..config }).flat_map(|Diagnostic { finding, .. }| {
+            let graces = finding.related.into_iter().map(|it| it.span).filter(|it| is_grace(text, *it));
+            graces.chain([finding.span]).map(|it| it.start..it.end)
+        })
     };
     let mut places: Vec<Range<u32>> = find(all).chain(find(chosen)).collect();
     places.sort_by_key(|place| (place.start, place.end));

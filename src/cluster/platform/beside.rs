@@ -8,7 +8,7 @@ use super::own_image::OwnImages;
 use crate::cluster::{Cluster, ContainerRef, Image, WorkloadRef};
 use crate::hook::interpreter;
 use crate::model::{Container, Object};
-use crate::source::Source;
+use crate::source::{Source, up_from};
 
 /// The files of a repository that are made for images: Dockerfiles and scripts.
 #[derive(Debug, Default)]
@@ -30,6 +30,7 @@ type Stopper = dyn Fn(&str, &str) -> Option<String> + Send + Sync;
 type Commands = dyn Fn(&str) -> Vec<Arc<[Command]>> + Send + Sync;
 type Holds = dyn Fn(&str) -> bool + Send + Sync;
 type Ages = dyn Fn(&str) -> Option<TooOld> + Send + Sync;
+type Finds = dyn Fn(&str, &'static str) -> bool + Send + Sync;
 type Listens = dyn Fn(&str, Interpreter) -> Option<bool> + Send + Sync;
 
 /// What does not know a hook's `sleep`.
@@ -61,6 +62,7 @@ pub struct Repositories {
     commands: Box<Commands>,
     applied: Box<Holds>,
     listens: Box<Listens>,
+    finds: Box<Finds>,
     old_cluster: Box<Ages>,
     one_node: Box<Teller>,
     given_up: Box<Holds>,
@@ -84,6 +86,7 @@ impl Repositories {
             commands: Box::new(|_| Vec::new()),
             applied: Box::new(|_| false),
             listens: Box::new(|_, _| None),
+            finds: Box::new(|_, _| false),
             old_cluster: Box::new(|_| None),
             one_node: Box::new(|_| None),
             given_up: Box::new(|_| false),
@@ -94,6 +97,12 @@ impl Repositories {
     #[must_use]
     pub fn with_listeners(self, listens: impl Fn(&str, Interpreter) -> Option<bool> + Send + Sync + 'static) -> Self {
         Self { listens: Box::new(listens), ..self }
+    }
+
+    /// Takes who tells whether a line of the source code in a folder begins with a word.
+    #[must_use]
+    pub fn with_finders(self, finds: impl Fn(&str, &'static str) -> bool + Send + Sync + 'static) -> Self {
+        Self { finds: Box::new(finds), ..self }
     }
 
     /// Takes who tells what is too old in the cluster that the repository around a location makes.
@@ -183,15 +192,19 @@ impl Repositories {
             && self.script_with(location, |line| line.contains("argocd")).is_none()
     }
 
-    /// Whether a pipeline above a manifest applies something of the project to a cluster.
-    pub(crate) fn deploys(&self, location: &str) -> bool {
-        let applies = |Command { file, line }: &Command| {
+    /// Whether a pipeline above a manifest applies something of the project to a cluster. One that applies nothing but what
+    /// Kustomize or Helm makes only counts where something `is_built` from the manifest, or another file says to apply it.
+    pub(crate) fn deploys(&self, location: &str, is_built: bool) -> bool {
+        let is_reached = || is_built || up_from(location).any(|path| self.is_applied(path));
+        self.script_where(location, |Command { file, line }| {
             let has = |words: [&str; 2]| words.iter().all(|word| line.contains(word));
+            let only_builds = || ["helm ", "kustomize ", " -k "].iter().any(|it| line.contains(it));
             is_pipeline(file)
                 && (has(["kubectl", " apply "]) || has(["helm", " upgrade "]))
                 && !["--dry-run", "://"].iter().any(|word| line.contains(word))
-        };
-        (self.commands)(location).iter().any(|commands| commands.iter().any(applies))
+                && (!only_builds() || is_reached())
+        })
+        .is_some()
     }
 
     /// Whether one gives a new image to a workload of a name.
@@ -321,6 +334,12 @@ impl Cluster<'_> {
         (self.beside.as_ref()?.repositories.listens)(folder.trim_end_matches('/'), interpreter)
     }
 
+    /// Whether a line of that code begins with a word.
+    pub(super) fn code_has(&self, repository: &Repository, folder: &str, word: &'static str) -> bool {
+        let folder = format!("{}/{folder}", repository.folder.trim_end_matches('/'));
+        self.beside.as_ref().is_some_and(|beside| (beside.repositories.finds)(folder.trim_end_matches('/'), word))
+    }
+
     /// The script of the repository that a word of a container's command means, where that is certain.
     pub(super) fn own_script(&self, container: ContainerRef<'_>, word: &str) -> Option<OwnScript> {
         let may_be_one = is_script(word) || is_in_bin(word);
@@ -329,7 +348,8 @@ impl Cluster<'_> {
         }
         let repository = self.repository(container)?;
         let image = container.image().map(Image::parse);
-        let is_foreign = image.is_some_and(|image| is_foreign(&image) && !is_called_after(&image, &repository));
+        let is_foreign = image.is_some_and(|image| is_foreign(&image) && !is_called_after(&image, &repository))
+            && !self.is_left_by_helm(container);
         if !is_script(word) {
             let is_built_here = !is_foreign && repository.files.iter().any(|path| path == "Dockerfile");
             let path = word.trim_start_matches("./").to_owned();

@@ -51,6 +51,8 @@ pub(super) static HADOOP_COMMANDS: LazyLock<Vec<Named>> =
 /// Controllers whose leader only writes the status of objects, by the names of their images.
 pub(in crate::cluster) static STATUS_LEADERS: LazyLock<Vec<Named>> =
     LazyLock::new(|| rows(include_str!("../../../data/status-leaders.yaml")));
+/// Libraries that start jobs when they are due.
+pub(super) static CLOCKS: LazyLock<Vec<Named>> = LazyLock::new(|| rows(include_str!("../../../data/clocks.yaml")));
 /// Ports of sidecars that a mesh puts into the pod.
 pub(in crate::cluster) static INJECTED_PORTS: LazyLock<Vec<Named>> =
     LazyLock::new(|| rows(include_str!("../../../data/injected-ports.yaml")));
@@ -148,6 +150,7 @@ mod tests {
             (&PACKAGE_MANAGERS, include_str!("../../../data/package-managers.yaml")),
             (&HADOOP_COMMANDS, include_str!("../../../data/hadoop-commands.yaml")),
             (&STATUS_LEADERS, include_str!("../../../data/status-leaders.yaml")),
+            (&CLOCKS, include_str!("../../../data/clocks.yaml")),
             (&INJECTED_PORTS, include_str!("../../../data/injected-ports.yaml")),
             (&NODE_LOCAL_CLASSES, include_str!("../../../data/node-local-classes.yaml")),
             (&ANNOUNCERS, include_str!("../../../data/announcers.yaml")),

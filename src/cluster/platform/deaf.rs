@@ -125,6 +125,9 @@ fn is_from_cargo(recipe: &str, command: &[String]) -> bool {
 const SIGNALS_IN_RUST: &[&str] =
     &["signal::", "signal(", "signal_hook", "SignalKind", "ctrl_c", "ctrlc", "graceful_shutdown"];
 
+/// What it says that waits for other signals, too.
+const BESIDE_SIGINT: &[&str] = &["SignalKind", "ctrlc", "signal_hook", "terminate", "unix"];
+
 impl Interpreter {
     /// What runs a command, if the command says which program that is.
     fn of(command: &[String]) -> Option<Self> {
@@ -168,6 +171,8 @@ impl Interpreter {
                     let mut words = text.split(|c: char| !c.is_ascii_alphanumeric() && !matches!(c, '-' | '_'));
                     text.contains("git =") || words.any(|word| self.listed().any(|name| word == name))
                 }
+                // Tokio's `ctrl_c` is for SIGINT alone.
+                Self::Rust if text.contains("signal::ctrl_c()") => BESIDE_SIGINT.iter().any(|mark| text.contains(mark)),
                 Self::Rust => SIGNALS_IN_RUST.iter().any(|mark| text.contains(mark)),
             }
     }
@@ -216,7 +221,8 @@ mod tests {
             (Rust, "Cargo.toml", "[dependencies]\nactix-web.workspace = true\n", true),
             (Rust, "Cargo.toml", "[dependencies]\nkit = {git = \"https://example.com/kit\"}\n", true),
             (Rust, "main.rs", "// a signal for the cook\naxum::serve(listener, app).await", false),
-            (Rust, "main.rs", "use tokio::{net, signal};\nsignal::ctrl_c().await", true),
+            (Rust, "main.rs", "use tokio::{net, signal};\nsignal::ctrl_c().await", false),
+            (Rust, "main.rs", "signal::ctrl_c().await;\nsignal(SignalKind::terminate())", true),
         ] {
             assert_eq!(interpreter.handles_stop(path, text), handles, "{text}");
         }

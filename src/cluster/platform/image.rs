@@ -70,7 +70,9 @@ impl<'a> Image<'a> {
     /// Whether it comes from the machine of whoever applies the manifests: no registry has `shop:latest`.
     pub(in crate::cluster) fn is_local(&self) -> bool {
         let is_in_no_registry = || !self.repository.contains('/') && !data::holds(&data::OFFICIAL, self.repository);
-        self.tag == Some("local") || self.tag == Some("latest") && is_in_no_registry() || self.is_from_localhost()
+        self.tag == Some("local")
+            || matches!(self.tag, Some("dev" | "latest")) && is_in_no_registry()
+            || self.is_from_localhost()
     }
 
     /// Whether its registry runs on that machine.
@@ -339,6 +341,7 @@ mod tests {
     fn what_no_registry_has_is_from_the_own_machine() {
         for (image, is_local) in [
             ("shop:latest", true),
+            ("shop:dev", true),
             ("shop", false),
             ("shop:1.2", false),
             ("redis:latest", false),

@@ -54,8 +54,20 @@ impl Cluster<'_> {
     /// Its repository, and its path there.
     pub(super) fn recipe_path(&self, container: ContainerRef<'_>) -> Option<(Arc<Repository>, String)> {
         let repository = self.repository(container)?;
-        let path = self.recipe_of(&Image::parse(container.container.image_or_pattern()?), &repository)?.to_owned();
+        let image = Image::parse(container.container.image_or_pattern()?);
+        let only = || if let [(path, _)] = *recipes(&repository) { Some(path) } else { None };
+        let path =
+            if self.is_left_by_helm(container) { only() } else { self.recipe_of(&image, &repository) }?.to_owned();
         Some((repository, path))
+    }
+
+    /// Whether a container has the image that `helm create` writes, and none of its ports is where that listens: whoever
+    /// installs the chart names the real one.
+    pub(super) fn is_left_by_helm(&self, container: ContainerRef<'_>) -> bool {
+        self.is_chart
+            && container.image() == Some("nginx:1.16.0")
+            && !container.ports.is_empty()
+            && container.ports.iter().all(|it| it.port.known().is_some_and(|port| *port != 80))
     }
 
     /// The Dockerfile of the repository that the image of a container is certainly built from, with its path. SIGTERM stops

@@ -3,7 +3,7 @@
 use std::cell::LazyCell;
 
 use super::beside::OwnScript;
-use super::data::{OFFICIAL, holds};
+use super::data::{OFFICIAL, PACKAGE_MANAGERS, holds};
 use super::mounted::file_at;
 use super::shells::has_dash;
 use super::starter::Starter;
@@ -153,7 +153,7 @@ impl Cluster<'_> {
         Some(Process { container, entry, place, head, has_command, starter: starter.as_ref() })
     }
 
-    /// Who is process 1 where the image alone says it, if that is a shell which stays there.
+    /// Who is process 1 where the image alone says it, if that is a shell which stays there, or a package manager.
     fn image_start(&self, container: ContainerRef<'_>) -> Option<Started> {
         let image = self.own_image(container)?;
         let words: Vec<&str> = image.words.iter().map(String::as_str).collect();
@@ -165,7 +165,8 @@ impl Cluster<'_> {
         let script = words.join(" ");
         let starter = starter.or_else(|| Some(Starter::new(&image.path, image.line, &script, &entry.command)));
         entry.file.get_or_insert(script);
-        (entry.pid1 == Pid1::Shell).then_some(Started { entry, starter })
+        let is_manager = entry.shell.is_none() && entry.command.first().is_some_and(|it| holds(&PACKAGE_MANAGERS, it));
+        (entry.pid1 == Pid1::Shell || is_manager).then_some(Started { entry, starter })
     }
 
     /// Who is process 1 where a container runs some words. Scripts may run one another.

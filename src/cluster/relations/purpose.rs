@@ -319,6 +319,12 @@ pub(in crate::cluster) fn is_trial(word: &str) -> bool {
     ENVIRONMENTS.contains(&word) || ["stage", "test", "testing", "preprod"].contains(&word)
 }
 
+/// Whether two names differ in their environments at most: `shop-prod-web` and `shop-stage-web`.
+pub(crate) fn are_namesakes(one: &str, other: &str) -> bool {
+    let rest = |name| str::split(name, '-').filter(|word| !is_of_environment(word) && !is_trial(word));
+    rest(one).eq(rest(other))
+}
+
 /// What a name is without an environment at its end, where nobody expects its users: `shop` of `shop-stage`.
 pub(in crate::cluster) fn without_trial(name: &str) -> Option<&str> {
     let (rest, last) = name.rsplit_once(['-', '_'])?;

@@ -381,6 +381,11 @@ fn holds_version(key: &str) -> bool {
     VERSION_KEYS.contains(&last_part(key).as_str())
 }
 
+/// Whether a label has a value that a release changes.
+pub(crate) fn names_release(key: &str, value: &str) -> bool {
+    pace(key, value, |_| false).is_some()
+}
+
 fn pace(key: &str, value: &str, is_image_tag: impl Fn(&str) -> bool) -> Option<Pace> {
     let key = last_part(key);
     if HASH_KEYS.contains(&key.as_str()) {

@@ -38,8 +38,8 @@ impl Cluster<'_> {
         let delays_one = field == Some("preStop") && self.workload_at(finding.span).is_some_and(has_company);
         if let Some(caution) = self.cost_of_field(field, finding.span) {
             // Whether the number does harm shows when the fix is tried.
-            let is_tried =
-                field == Some("replicas") && !self.workload_at(finding.span).is_some_and(|it| self.minds_more(it));
+            let minds = |it| self.minds_more(it) || self.is_scaled(it);
+            let is_tried = field == Some("replicas") && !self.workload_at(finding.span).is_some_and(minds);
             finding.help = finding.help.map(|help| format!("{help}; {caution}"));
             finding.repair = finding.repair.filter(|_| is_tried);
         }
@@ -57,6 +57,9 @@ impl Cluster<'_> {
                 return Some(
                     "but its pods declare the number of `port`: remove the field unless they listen on this one",
                 );
+            }
+            Some("minAvailable") if self.guards_one_pod(place) => {
+                return Some("but of one pod that lets none go: write `maxUnavailable: 1` instead");
             }
             _ => {}
         }
@@ -76,6 +79,9 @@ impl Cluster<'_> {
             Some("subPath" | "subPathExpr") if has_storage() => Some(
                 "if it runs without the field, whatever it has written is at the top of the volume: move that first",
             ),
+            Some("replicas") if self.is_scaled(workload) => {
+                Some("but an autoscaler decides: remove the field instead, or each apply sets the number back")
+            }
             Some("replicas") => {
                 let harms = self.may_run_twice(workload).obstacle().is_some_and(|it| it.harms());
                 harms.then_some("it has one pod so far, and a second one may do harm")
@@ -96,6 +102,17 @@ impl Cluster<'_> {
             }
             _ => None,
         }
+    }
+
+    /// Whether an autoscaler works on a workload.
+    fn is_scaled(&self, workload: WorkloadRef<'_>) -> bool {
+        self.autoscalers_of(workload).any(|it| self.decides(it))
+    }
+
+    /// Whether the budget around a place is for a single pod.
+    fn guards_one_pod(&self, place: Span) -> bool {
+        let Some(budget) = self.object_at(place).and_then(|it| self.budget_of(it.id)) else { return false };
+        self.workloads_of_budget(budget).map(|it| self.replicas_of(it).lowest).sum::<Option<i64>>() == Some(1)
     }
 
     /// Whether the port of a Service around a place leads to one that its pods declare.

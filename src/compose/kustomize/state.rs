@@ -281,7 +281,7 @@ fn twice(object: &Object<'_>, first: &First<'_>) -> Problem {
         // `namespace:` calls them alike, whatever they are called.
         "keep one, with the labels and annotations of both, or remove `namespace:` where it gives them one name"
     } else if object.kind() == "PodDisruptionBudget" {
-        "keep the right one, or move one to `patches`; rename one only if it is for other pods: two budgets over one pod allow no eviction"
+        "keep the right one, or move one to `patches`, with `null` for whichever of `minAvailable` and `maxUnavailable` it does not set; rename one only if it is for other pods: two budgets over one pod allow no eviction"
     } else if first.is_of_base {
         "move it to `patches` if it is to change the other one, or rename it if it is for something else: they differ"
     } else {
@@ -320,7 +320,10 @@ fn brought_again(entry: &Node<'_>, base: &State<'_>, again: &[(Object<'_>, First
     let ((object, first), others) = again.split_first()?;
     let problem = refused(entry.place, format!("{} in this kustomization twice", and_others(object, others.len())));
     let problem = Problem { related: Some((first.object.place(), "it is here already".to_owned())), ..problem };
-    let step = if base.inputs.contains(&first.object.place().source) {
+    let is_of_one_file = base.inputs.contains(&first.object.place().source);
+    let step = if is_of_one_file && !object.is_same(&first.object) && !object.is_cluster_wide() {
+        "if both are to run, give one of the entries a `nameSuffix` or a `namespace` of its own; else keep only one of the entries that bring it"
+    } else if is_of_one_file {
         "keep only one of the entries that bring it"
     } else if object.is_same(&first.object) {
         "take it out of one of the entries that bring it"

@@ -7,7 +7,7 @@ use foldhash::{HashMap, HashSet};
 
 use super::shared::Shared;
 use super::{ASK_FOR_BUDGET, Instance};
-use crate::cluster::{BY_CHART, BY_COMMENT, is_kustomization};
+use crate::cluster::{BY_CHART, BY_COMMENT, is_grace, is_kustomization};
 use crate::compose::helm::{Patch, patches_in, refuses_several};
 use crate::compose::places::Piece;
 use crate::compose::{Remark, Rendering, UNFILLED};
@@ -78,6 +78,9 @@ impl<'w> Carrier<'w> {
         };
         let repair = finding.repair.as_ref().filter(|_| otherwise.is_none());
         let remarks = self.remarks(place).filter(|remark| !remark.is_key() || remark.place != span);
+        let graces = finding.related.iter().filter(|it| is_grace(self.text(), it.span));
+        let graces = graces.flat_map(|it| self.remarks(it.span));
+        let remarks = remarks.chain(graces.filter(|it| it.is_key() && !self.is_packed(it.place)));
         // All of a packed chart has one place.
         let is_packed = || self.is_packed(span) || self.is_of_packed_library(place);
         let related = finding.related.iter().map(related).filter(|it| it.span != span || !is_packed());

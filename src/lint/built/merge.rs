@@ -6,7 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use super::defaults::BY_SCRIPT;
 use super::variants::{self, agreed, differs_in_numbers, is_one};
 use super::{ASK_FOR_BUDGET, nulls};
-use crate::cluster::{OTHER_IMAGE, is_for_users};
+use crate::cluster::{OTHER_IMAGE, are_namesakes, is_for_users};
 use crate::compose::kustomize::OTHER_WORKLOADS;
 use crate::finding::Label;
 use crate::lint::Project;
@@ -16,7 +16,7 @@ use crate::repair::Repair;
 use crate::report::{Built, Diagnostic, Root};
 use crate::rule::{Group, Rule};
 use crate::source::{SourceId, Span};
-use crate::words::{count, list, noted};
+use crate::words::{AT_LINE, count, list, noted};
 
 impl Project<'_> {
     /// Puts findings of one rule at one place together, and says where they hold.
@@ -75,9 +75,12 @@ impl Project<'_> {
                 variants::mind_nodes(&mut other.finding, &diagnostic.finding);
             }
             other.finding.repair = agreed(other.finding.repair.take(), diagnostic.finding.repair.as_ref());
-            // Each release of a chart may have a namespace of its own.
-            let is_namesake =
-                other.object.as_ref().zip(diagnostic.object.as_ref()).is_some_and(|(a, b)| a.name == b.name);
+            // Each release of a chart may have a namespace of its own, and be called after its environment.
+            let is_namesake = other
+                .object
+                .as_ref()
+                .zip(diagnostic.object.as_ref())
+                .is_some_and(|(a, b)| are_namesakes(&a.name, &b.name));
             if (other.object == diagnostic.object || is_template && is_namesake)
                 && differs_in_numbers(&other.finding.message, &diagnostic.finding.message)
             {
@@ -135,13 +138,16 @@ impl Project<'_> {
             let names: BTreeSet<&str> = built.roots.iter().map(|root| root.name.as_str()).collect();
             let help = diagnostic.finding.help.as_deref().unwrap_or_default();
             let takes_away = super::taken_away(help);
-            let is_edit = ["add `", "remove `", "set `", "write `"].iter().any(|verb| help.starts_with(verb));
+            // Others may have their data where the line says.
+            let moves_data = diagnostic.rule.id == "database-without-volume";
+            let is_edit = moves_data || EDITS.iter().any(|verb| help.starts_with(verb));
             // The strategy that is wrong for most may be the only one for the rest, and so may a field that is refused.
-            let few = if diagnostic.rule.group == Group::Rollout || diagnostic.rule.id == "object-rejected" {
-                built.of
-            } else {
-                built.of.div_ceil(2)
-            };
+            let few =
+                if moves_data || diagnostic.rule.group == Group::Rollout || diagnostic.rule.id == "object-rejected" {
+                    built.of
+                } else {
+                    built.of.div_ceil(2)
+                };
             // What a definition prints is only known where something was found.
             let prints = |world: &World| world.rendering.places.pieces().iter().any(|it| it.place.source == id);
             let printers = LazyCell::new(|| renderings(&|world| file.contains("/_") || prints(world)));
@@ -150,6 +156,8 @@ impl Project<'_> {
                 && leaves_others_alone(diagnostic.rule, diagnostic.finding.span, users, &names)
             {
                 // The others delete the object.
+            } else if diagnostic.finding.repair.is_none() && help.contains(AT_LINE) {
+                // No overlay changes a script of the image.
             } else if !is_chart && names.len() < built.of && (advised == built.of || are_all_on_top(users, &names)) {
                 // Wherever it is changed, they get the change, or are told the same. But they may have made one of their own.
                 diagnostic.finding.repair = None;
@@ -354,9 +362,12 @@ fn lies_in(file: &str, folder: &str) -> bool {
 /// Rules that ask for something of which a second one is refused, or blocks.
 const ADDING: &[&str] = &["missing-pdb", "missing-prestop-delay"];
 
+/// How help begins that names a line to write.
+const EDITS: &[&str] = &["add `", "below `", "remove `", "set `", "write `"];
+
 /// How help begins that changes a base without naming a line to write.
 const OTHER_EDITS: &[&str] =
-    &["add a `", "delete ", "did you mean `", "if `", "narrow ", "raise ", "select ", "write at "];
+    &["add a `", "delete ", "did you mean `", "first ", "if `", "narrow ", "raise ", "select ", "write at "];
 
 /// How many applications are named.
 const NAMED: usize = 3;

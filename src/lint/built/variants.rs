@@ -3,13 +3,22 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
+use crate::cluster::GRACE;
 use crate::finding::{Finding, Severity};
 use crate::lint::project::ended::UNCHANGED;
 use crate::repair::Repair;
 use crate::report::Built;
+use crate::words::RAISE_QUOTA;
 
 /// How many ways to put it are named beside the first.
 const NAMED: usize = 3;
+
+/// How help begins where a line is right as it is.
+const LEAVE: &str = "leave it";
+
+/// What help says that counts in any build: a hook that is longer than the grace period is refused, a budget that spares no pod
+/// blocks, and a quota is too small, wherever that is.
+const NEEDED: &[&str] = &[GRACE, "`maxUnavailable: 1`", RAISE_QUOTA];
 
 /// How a message differs from another one about the same place.
 #[derive(Debug, PartialEq, Eq)]
@@ -85,7 +94,13 @@ fn difference<'m>(message: &str, other: &'m str) -> Difference<'m> {
     // A number without what it counts says nothing.
     let is_bare = read(other, last) == "both" || read(other, last).bytes().all(|byte| byte.is_ascii_digit());
     let end = theirs.get(theirs.len() - behind).filter(|_| is_bare).unwrap_or(last).end;
-    Difference::Numbers(read(other, &(first.start..end)).trim_end_matches([',', ':', ';']))
+    // Nor does "1 pod is more than there are" without what stands before its "of".
+    let has_verb = its.iter().any(|word| matches!(read(other, word), "is" | "leaves"));
+    let start = match theirs.get(..before) {
+        Some([.., amount, of]) if has_verb && read(other, of) == "of" => amount.start,
+        _ => first.start,
+    };
+    Difference::Numbers(read(other, &(start..end)).trim_end_matches([',', ':', ';']))
 }
 
 fn read<'t>(text: &'t str, range: &Range<usize>) -> &'t str {
@@ -144,24 +159,20 @@ pub(super) fn mind_nodes(first: &mut Finding, later: &Finding) {
 pub(super) fn heed((first, of_first): (&mut Finding, &Built), (later, of_later): (&Finding, &Built)) {
     const BUT: &str = "; but in ";
     const MORE: &str = " and others";
+    const BY_PATCH: &str = " (by a patch: the line is shared)";
+    const BY_VALUES: &str = " (in the values that need it)";
     let has_way = |finding: &Finding, built: &Built| finding.repair.is_some() || !built.wishes.is_empty();
     let (is_open, is_later_open) = (has_way(first, of_first), has_way(later, of_later));
     let name = |built: &Built| built.roots.first().map(|root| root.name.clone()).filter(|name| !name.is_empty());
-    // A hook that is longer than the grace period is refused, a budget that spares no pod blocks, a pod that cannot run twice
-    // does harm, and a quota is too small, wherever that is.
-    let is_needed = |help: &str| {
-        help.starts_with("once ")
-            || ["terminationGracePeriodSeconds", "`maxUnavailable: 1`", "raise the quota"]
-                .iter()
-                .any(|it| help.contains(it))
-    };
+    let is_needed =
+        |help: &str| help.starts_with("once ") || help.starts_with(LEAVE) || NEEDED.iter().any(|it| help.contains(it));
     let counts = (later.severity != Some(Severity::Info)
         || first.severity == later.severity
         || later.help.as_deref().is_some_and(is_needed))
         && name(of_first) != name(of_later);
     let (Some(help), Some(other)) = (&mut first.help, &later.help) else { return };
     let mut ways = help.split(BUT);
-    let usual = ways.next().unwrap_or("");
+    let usual = ways.next().unwrap_or("").trim_end_matches(BY_PATCH).trim_end_matches(BY_VALUES);
     let mut exceptions = ways.filter_map(|way| way.split_once(": "));
     if let Some((there, _)) = exceptions.find(|(_, step)| is_one_step(step, &beyond(usual, other))) {
         if !there.ends_with(MORE) && name(of_later).is_some_and(|name| name != there) {
@@ -180,7 +191,9 @@ pub(super) fn heed((first, of_first): (&mut Finding, &Built), (later, of_later):
     let turns = is_later_open && !is_open && !help.contains(BUT);
     let (way, stricter, there) = if turns { (other, &*help, of_first) } else { (&*help, other, of_later) };
     let stricter = beyond(if turns { other } else { usual }, stricter);
-    *help = format!("{way}{BUT}{}: {stricter}", name(there).as_deref().unwrap_or("."));
+    let how = if of_first.is_chart { BY_VALUES } else { BY_PATCH };
+    let how = if stricter.starts_with(LEAVE) && !way.starts_with(LEAVE) && !way.contains(BUT) { how } else { "" };
+    *help = format!("{way}{how}{BUT}{}: {stricter}", name(there).as_deref().unwrap_or("."));
 }
 
 /// The condition or the note alone, of a piece of help that only adds one to the usual way.
@@ -240,6 +253,14 @@ mod tests {
         let others =
             [(other.to_owned(), "b".to_owned()), (one.to_owned(), "c".to_owned()), (other.to_owned(), "a".to_owned())];
         assert_eq!(in_others(one, &others), "; in a, b: 2 pods (rounded up to 2)");
+    }
+
+    #[test]
+    fn a_verb_comes_with_its_subject() {
+        let message =
+            |middle| format!("budget `web` allows no eviction: {middle}, so a drain of their node never ends");
+        let (one, other) = ("`min: 2` of 2 pods leaves none to spare", "`min: 2` of 1 pod is more than there are");
+        assert_eq!(difference(&message(one), &message(other)), Difference::Numbers(other));
     }
 
     #[test]

@@ -54,6 +54,8 @@ pub(super) fn settle(diagnostics: &mut [Diagnostic], repositories: &Repositories
             "; Airflow reads this Pod, and changes it first".to_owned()
         } else if is_of_form && is_cut() {
             format!("; `{CUT_OUT}` says that this is a copy from which something was cut")
+        } else if is_past_chart(&file.source, repositories) {
+            "; the chart's README says that it is no longer in use".to_owned()
         } else if diagnostic.built.is_some() {
             continue;
         } else if is_shelved {
@@ -131,14 +133,27 @@ fn is_excerpt(source: &Source, repositories: &Repositories) -> bool {
 /// Whether the title of the README in a file's folder says no more than that these manifests are over. `Legacy API` may well
 /// run. That of a whole project counts with its history.
 fn is_past(source: &Source, repositories: &Repositories) -> bool {
-    const OVER: &[&str] = &["archived", "deprecated", "legacy", "obsolete", "retired"];
     const ABOUT: &[&str] = &["k8s", "kubernetes", "manifest", "manifests"];
-    let text = || repositories.text_of(&format!("{}/README.md", folder_of(source.location())));
-    let Some(text) = source.within_project().contains('/').then(text).flatten() else { return false };
-    let title =
-        text.trim_start().lines().next().filter(|line| line.starts_with('#')).unwrap_or("").to_ascii_lowercase();
+    let title = || readme_title(folder_of(source.location()), repositories);
+    let Some(title) = source.within_project().contains('/').then(title).flatten() else { return false };
     let mut words = title.split(|it: char| !it.is_alphanumeric()).filter(|it| !it.is_empty() && !ABOUT.contains(it));
     words.next().is_some_and(|word| OVER.contains(&word)) && words.next().is_none()
+}
+
+/// The same for a template of a chart: "Legacy in-tree chart", unless that is what its application is called.
+fn is_past_chart(source: &Source, repositories: &Repositories) -> bool {
+    let title = source.location().rsplit_once("/templates/").and_then(|(chart, _)| readme_title(chart, repositories));
+    let words: Vec<&str> = title.iter().flat_map(|it| it.split([' ', '#', '.'])).filter(|it| !it.is_empty()).collect();
+    matches!(*words, [first, .., "chart"] if OVER.contains(&first) && !source.within_project().contains(first))
+}
+
+/// What such titles begin with.
+const OVER: &[&str] = &["archived", "deprecated", "legacy", "obsolete", "retired"];
+
+/// The heading that the README in a folder begins with, in small letters.
+fn readme_title(folder: &str, repositories: &Repositories) -> Option<String> {
+    let text = repositories.text_of(&format!("{folder}/README.md"))?;
+    text.trim_start().lines().next().filter(|line| line.starts_with('#')).map(str::to_ascii_lowercase)
 }
 
 /// Whether the comment that a file begins with says that it is out of use.

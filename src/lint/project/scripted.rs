@@ -5,6 +5,7 @@ use crate::cluster::{Command, Repositories, names_data};
 use crate::compose::kustomize::join;
 use crate::finding::{Finding, Severity};
 use crate::lint::File;
+use crate::model::Body;
 use crate::repair::{Change, Repair};
 use crate::report::{Built, Diagnostic};
 use crate::rule::Group;
@@ -30,6 +31,7 @@ pub(super) fn settle(diagnostics: &mut [Diagnostic], repositories: &Repositories
     for diagnostic in diagnostics.iter_mut().filter(|it| !it.is_live) {
         mind_applier(&mut diagnostic.finding, repositories, files);
         mind_pull(diagnostic, repositories, files);
+        mind_set_image(diagnostic, repositories, files);
         let Some(repair) = &diagnostic.finding.repair else { continue };
         let place = repair.changes.first().map_or(diagnostic.finding.span, Change::base);
         let Some(file) = files.get(place.source.0 as usize).copied().flatten() else { continue };
@@ -60,6 +62,31 @@ fn mind_applier(finding: &mut Finding, repositories: &Repositories, files: &[Opt
         help.push_str(
             "; under Flux, another field manager has to own it first; if Argo CD applies it, keep the line, and use `ignoreDifferences` with `RespectIgnoreDifferences=true`, unless it ignores a field in a list: no sync would change that list again",
         );
+    }
+}
+
+/// `kubectl set image --local` prints a workload without the fields that it does not know, so that nothing is refused.
+/// Source: tried with kubectl 1.32.
+fn mind_set_image(diagnostic: &mut Diagnostic, repositories: &Repositories, files: &[Option<&File>]) {
+    let Diagnostic { rule, severity, finding, built, .. } = diagnostic;
+    let is_refused = rule.id == "misspelled-field" && *severity == Severity::Error && built.is_none();
+    let file = files.get(finding.span.source.0 as usize).copied().flatten();
+    let Some(File { source, objects, .. }) = file.filter(|_| is_refused && finding.message.contains(" drop")) else {
+        return;
+    };
+    let leads_here = |path: &str| match path.split_once('$') {
+        Some((start, _)) if start.contains('/') => source.within_project().starts_with(start.trim_start_matches("./")),
+        _ => may_mean(path, source),
+    };
+    let prints_it = |line: &str| {
+        let call = line.split_once(" set image ").and_then(|(_, call)| call.split_once('|')).map_or("", |it| it.0);
+        call.contains("--local") && call.split([' ', '"', '\'']).any(leads_here)
+    };
+    if matches!(objects.as_slice(), [only] if matches!(only.body, Body::Workload(_)))
+        && let Some(script) = repositories.script_with(source.location(), prints_it)
+    {
+        finding.message.push_str(&format!(", as `kubectl set image` in `{script}` does"));
+        *severity = Severity::Warning;
     }
 }
 

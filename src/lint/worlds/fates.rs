@@ -8,7 +8,7 @@ use std::sync::OnceLock;
 use foldhash::{HashMap, HashSet};
 
 use super::around::{Call, Calls};
-use super::called::Called;
+use super::called::{Called, is_applied_by_files};
 use super::leftover::{Told, has_sets, is_base};
 use super::world::World;
 use super::{Fate, Worlds, causes, is_below, is_written_twice, orders, printed};
@@ -259,7 +259,8 @@ impl Worlds {
                 || orders_of.is_applied_in_pieces(folder, inputs.len() < 2)
                 || orders_of.is_left_out_above(folder) && !is_called()
                 || called.passes_over(folder)
-                || inputs.len() < 2 && called.names_only_others(folder)
+                || (inputs.len() < 2 || is_applied_by_files(folder, &self.recipes, calls))
+                    && called.names_only_others(folder)
                 || orders_of.leads_elsewhere(folder) && !called.names(folder)
             {
                 neglected.passed_over.insert(folder.clone());

@@ -1,0 +1,11 @@
+# Libraries that start jobs when they are due, in each process by itself; in small letters, and without a version.
+- {name: node-cron, source: "https://github.com/node-cron/node-cron"}
+- {name: node-schedule, source: "https://github.com/node-schedule/node-schedule"}
+- {name: "@nestjs/schedule", source: "https://docs.nestjs.com/techniques/task-scheduling"}
+- {name: cron, source: "https://github.com/kelektiv/node-cron"}
+- {name: apscheduler, source: "https://apscheduler.readthedocs.io/en/3.x/faq.html"}
+- {name: flask-apscheduler, source: "https://github.com/viniciuschiele/flask-apscheduler"}
+- {name: github.com/robfig/cron, source: "https://github.com/robfig/cron"}
+- {name: github.com/go-co-op/gocron, source: "https://github.com/go-co-op/gocron"}
+- {name: rufus-scheduler, source: "https://github.com/jmettraux/rufus-scheduler"}
+- {name: tokio-cron-scheduler, source: "https://github.com/mvniekerk/tokio-cron-scheduler"}
