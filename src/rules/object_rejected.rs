@@ -300,8 +300,8 @@ fn finding(cluster: &Cluster, workload: WorkloadRef<'_>, rejection: &Rejection<'
         .because(limit.place(), "the limit")
         .help(match limit.split_once(": ").and_then(|(_, amount)| thousandths(amount)) {
             Some(0) => "raise the limit, or remove it".to_owned(),
-            _ if limit.ends_with('m') && !limit.starts_with("cpu:") => {
-                format!("write `{}Mi` in the limit: `m` means thousandths of a byte", limit.trim_end_matches('m'))
+            Some(..100_000) if limit.ends_with('m') && !limit.starts_with("cpu:") => {
+                "raise the limit, and write `Mi`: `m` means thousandths of a byte".to_owned()
             }
             _ => format!("raise the limit, or request no more than `{}` if that is enough", limit.value),
         }),

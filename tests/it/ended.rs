@@ -265,27 +265,6 @@ fn a_draft_that_its_documents_say_to_build_is_refused_as_ever() {
 }
 
 #[test]
-fn a_pipeline_that_only_builds_deploys_no_loose_manifest() {
-    for (readme, severity) in [("", "info"), ("kubectl apply -f budget.yaml\n", "error")] {
-        let folder = tempfile::tempdir().unwrap();
-        let here = folder.path();
-        git(here, &["init", "--quiet"]);
-        git(here, &["commit", "--quiet", "--allow-empty", "--message", "first"]);
-        fs::create_dir(here.join("prod")).unwrap();
-        for (path, text) in [
-            ("Jenkinsfile", "kustomize build prod | kubectl apply -f -\n"),
-            ("prod/kustomization.yaml", "resources: []\n"),
-            ("README.md", readme),
-            ("budget.yaml", BUDGET),
-        ] {
-            fs::write(here.join(path), text).unwrap();
-        }
-        commit(here, 100);
-        assert_blocks(here, severity, readme);
-    }
-}
-
-#[test]
 fn a_block_is_an_error_where_a_pipeline_deploys() {
     for (pipeline, command, days, severity) in [
         (".github/workflows/ship.yml", "kubectl apply -f .", 100, "error"),

@@ -50,6 +50,22 @@ fn a_second_pod_would_start_the_same_jobs() {
 }
 
 #[test]
+fn a_clock_may_be_that_of_another_program() {
+    let recipe = "FROM python\nCOPY . .\nCMD [\"./tide\"]\n";
+    let told = WEB.replace("ports:", "args: [web], ports:");
+    for (web, other) in [(WEB, "reports/Dockerfile"), (&told, "README.md")] {
+        let files = [
+            ("k8s/web.yaml", web),
+            ("k8s/service.yaml", SERVICE),
+            ("tide/Dockerfile", recipe),
+            (other, recipe),
+            ("requirements.txt", "apscheduler\n"),
+        ];
+        assert_eq!(first_finding("single-replica", &files)["severity"], "warning", "{other}");
+    }
+}
+
+#[test]
 fn no_overlay_changes_a_script() {
     let web = WEB.replace("replicas: 1", "replicas: 3");
     let other = "resources: [../base]\npatches: [{target: {kind: Deployment}, patch: '[{op: add, \
@@ -97,7 +113,7 @@ fn set_image_drops_a_field_that_the_server_would_refuse() {
 fn a_folder_whose_files_are_applied_one_by_one_is_not_built() {
     for (readme, severity) in [
         ("kubectl apply -f web.yaml\nhelm install queue far/queue -f values.yaml\n", "info"),
-        ("kubectl apply -f web.yaml\nkubectl apply -k .\n", "error"),
+        ("kubectl apply -f web.yaml\n", "error"),
     ] {
         let files = [
             ("k8s/queue/kustomization.yaml", "resources: [web.yaml, values.yaml]\n"),
@@ -126,13 +142,18 @@ fn a_chart_may_call_itself_past() {
 #[test]
 fn a_dockerfile_starts_a_package_manager() {
     let web = format!("{WEB}---\n{SERVICE}").replace("replicas: 1", "replicas: 3");
+    let package = r#"{"scripts": {"start": "node server.js"}}"#;
     for (base, command, severity) in [
+        ("node:26-slim", r#"["npm", "start", "--workspace", "api"]"#, None),
         ("node:26-slim", r#"["npm", "start"]"#, Some("warning")),
         ("node:26-alpine", r#"["npm", "start"]"#, Some("info")),
         ("node:26-slim", r#"["node", "server.js"]"#, None),
     ] {
         let recipe = format!("FROM {base}\nCOPY . .\nCMD {command}\n");
-        let found = first_finding("package-manager-as-pid1", &[("k8s/web.yaml", &web), ("Dockerfile", &recipe)]);
+        let found = first_finding(
+            "package-manager-as-pid1",
+            &[("k8s/web.yaml", &web), ("Dockerfile", &recipe), ("package.json", package)],
+        );
         assert_eq!(found["severity"].as_str(), severity, "{recipe}");
         assert_eq!(found.to_string().contains("`Dockerfile:3` starts `npm`"), severity.is_some(), "{found}");
     }

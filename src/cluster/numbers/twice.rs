@@ -240,7 +240,7 @@ impl Cluster<'_> {
                 .or_else(|| self.sign_of_sessions(workload))
                 .map(|(place, why)| perhaps(Need::Other, place, why)),
         );
-        if self.beside.is_some() && !self.asks_for_several(workload) {
+        if self.beside.is_some() && !self.runs_several(workload) {
             let why = "its source code starts jobs by a clock, which each of its pods may do";
             obstacles.extend(self.clock_in_code(workload).map(|place| perhaps(Need::Other, place, why)));
         }

@@ -8,7 +8,7 @@ use super::own_image::OwnImages;
 use crate::cluster::{Cluster, ContainerRef, Image, WorkloadRef};
 use crate::hook::interpreter;
 use crate::model::{Container, Object};
-use crate::source::{Source, up_from};
+use crate::source::Source;
 
 /// The files of a repository that are made for images: Dockerfiles and scripts.
 #[derive(Debug, Default)]
@@ -192,19 +192,15 @@ impl Repositories {
             && self.script_with(location, |line| line.contains("argocd")).is_none()
     }
 
-    /// Whether a pipeline above a manifest applies something of the project to a cluster. One that applies nothing but what
-    /// Kustomize or Helm makes only counts where something `is_built` from the manifest, or another file says to apply it.
-    pub(crate) fn deploys(&self, location: &str, is_built: bool) -> bool {
-        let is_reached = || is_built || up_from(location).any(|path| self.is_applied(path));
-        self.script_where(location, |Command { file, line }| {
+    /// Whether a pipeline above a manifest applies something of the project to a cluster.
+    pub(crate) fn deploys(&self, location: &str) -> bool {
+        let applies = |Command { file, line }: &Command| {
             let has = |words: [&str; 2]| words.iter().all(|word| line.contains(word));
-            let only_builds = || ["helm ", "kustomize ", " -k "].iter().any(|it| line.contains(it));
             is_pipeline(file)
                 && (has(["kubectl", " apply "]) || has(["helm", " upgrade "]))
                 && !["--dry-run", "://"].iter().any(|word| line.contains(word))
-                && (!only_builds() || is_reached())
-        })
-        .is_some()
+        };
+        (self.commands)(location).iter().any(|commands| commands.iter().any(applies))
     }
 
     /// Whether one gives a new image to a workload of a name.

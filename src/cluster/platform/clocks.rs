@@ -1,6 +1,7 @@
 //! Programs of the repository that start jobs when they are due: a second pod starts each of them once more.
 
 use super::data::{CLOCKS, holds};
+use super::own_image::is_only_recipe_in;
 use crate::cluster::{Cluster, ContainerRef, WorkloadRef};
 use crate::source::{Span, up_from};
 
@@ -27,21 +28,24 @@ impl Cluster<'_> {
         *self.clocks.get(workload.id as usize)?.get_or_init(find)
     }
 
+    /// An image that is told what to start, or source code that several are built from, may have its clock in another program.
     fn has_clock(&self, container: ContainerRef<'_>) -> bool {
-        if let Some(packages) = self.dependencies_of(container) {
-            return packages.iter().any(|name| holds(&CLOCKS, name));
-        }
-        let Some((repository, recipe)) = self.recipe_path(container) else { return false };
+        let own = container.words().next().is_none().then(|| self.recipe_path(container)).flatten();
+        let Some((repository, recipe)) = own else { return false };
+        let read =
+            |folder: &str, name: &str| self.read(&repository, format!("{folder}/{name}").trim_start_matches('/'));
         let nearest = up_from(&recipe).skip(1).chain([""]).find_map(|folder| {
-            let read = |name| self.read(&repository, format!("{folder}/{name}").trim_start_matches('/'));
-            let texts: Vec<String> = MANIFESTS.iter().filter_map(read).collect();
-            (!texts.is_empty()).then(|| (folder, texts.join("\n").to_ascii_lowercase()))
+            let texts: Vec<String> = MANIFESTS.iter().filter_map(|name| read(folder, name)).collect();
+            (!texts.is_empty() || read(folder, "package.json").is_some()).then(|| (folder, texts.join("\n")))
         });
-        nearest.is_some_and(|(folder, text)| {
-            let (mark, lock) = OF_SPRING;
-            names_clock(&text)
-                || text.contains("springframework") && !text.contains(lock) && self.code_has(&repository, folder, mark)
-        })
+        let Some((folder, text)) = nearest.map(|(folder, text)| (folder, text.to_ascii_lowercase())) else {
+            return false;
+        };
+        let (mark, lock) = OF_SPRING;
+        is_only_recipe_in(&repository, folder)
+            && (self.dependencies_of(container).is_some_and(|all| all.iter().any(|name| holds(&CLOCKS, name)))
+                || names_clock(&text)
+                || text.contains("springframework") && !text.contains(lock) && self.code_has(&repository, folder, mark))
     }
 }
 

@@ -1,6 +1,7 @@
 //! Images that are built from a Dockerfile of the repository.
 
 use std::collections::BTreeSet;
+use std::path::Path;
 use std::sync::Arc;
 
 use super::beside::{Repository, is_called_after, is_dockerfile, is_foreign, is_private};
@@ -55,17 +56,22 @@ impl Cluster<'_> {
     pub(super) fn recipe_path(&self, container: ContainerRef<'_>) -> Option<(Arc<Repository>, String)> {
         let repository = self.repository(container)?;
         let image = Image::parse(container.container.image_or_pattern()?);
-        let only = || if let [(path, _)] = *recipes(&repository) { Some(path) } else { None };
+        let only = || match *recipes(&repository) {
+            [(path, title)] if title == repository.name && self.is_only_image(&image) => Some(path),
+            _ => None,
+        };
         let path =
             if self.is_left_by_helm(container) { only() } else { self.recipe_of(&image, &repository) }?.to_owned();
         Some((repository, path))
     }
 
-    /// Whether a container has the image that `helm create` writes, and none of its ports is where that listens: whoever
+    /// Whether a container is alone in its pod with the image that `helm create` writes, has no settings for nginx, and none of its ports is where that listens: whoever
     /// installs the chart names the real one.
     pub(super) fn is_left_by_helm(&self, container: ContainerRef<'_>) -> bool {
         self.is_chart
             && container.image() == Some("nginx:1.16.0")
+            && self.containers(container.workload).count() == 1
+            && !container.mounts.iter().any(|it| it.path.contains("nginx"))
             && !container.ports.is_empty()
             && container.ports.iter().all(|it| it.port.known().is_some_and(|port| *port != 80))
     }
@@ -222,6 +228,11 @@ pub(crate) fn perhaps_own<'o>(objects: impl Iterator<Item = &'o Object>) -> OwnI
 /// The Dockerfiles of a repository, each with what it builds.
 fn recipes(repository: &Repository) -> Vec<(&str, &str)> {
     repository.files.iter().filter_map(|path| Some((path.as_str(), title(path, repository)?))).collect()
+}
+
+/// Whether a folder has one of them at most.
+pub(super) fn is_only_recipe_in(repository: &Repository, folder: &str) -> bool {
+    recipes(repository).iter().filter(|(path, _)| Path::new(path).starts_with(folder)).count() <= 1
 }
 
 /// What is built by a Dockerfile: its ending, its folder, or the repository; `None` for those that serve other ends.

@@ -4,6 +4,8 @@
 //! Source: npm/run-script pull requests 142 and 188, npm/rfcs issue 829; tried as process 1 with npm 10.8 to 11.21, pnpm 9.15 to
 //! 12.32 and Yarn 1.22 and 4.19, with dash, bash and busybox.
 
+use std::sync::Arc;
+
 use serde_json::Value as Json;
 
 use super::beside::Repository;
@@ -57,11 +59,25 @@ impl Cluster<'_> {
             }
         });
         let script = || {
-            let name = arguments.iter().find(|it| !["run", "run-script"].contains(&it.as_str()))?;
+            let name = arguments.iter().find(|it| !["--silent", "-s", "run", "run-script"].contains(&it.as_str()))?;
             packages.first()?.json.get("scripts")?.get(name)?.as_str()
         };
         // Yarn 1 ends at once, whoever it has told.
         is_new || manager != "yarn" && script().is_some_and(|it| it.split_whitespace().any(|word| word == "exec"))
+    }
+
+    /// Whether a command of a Dockerfile has the package manager of its base run a script of the `package.json` beside it.
+    pub(super) fn runs_own_script(&self, container: ContainerRef<'_>, command: &[String]) -> bool {
+        const OTHER_VERSIONS: &[&str] = &["corepack", "npm@", "set version", "yarn@"];
+        let words: Vec<&str> = command.iter().map(String::as_str).collect();
+        let (["npm" | "yarn", name] | ["npm" | "yarn", "run", name]) = *words else { return false };
+        let has_it = |(repository, recipe): (Arc<Repository>, String)| {
+            let package = self.packages_around(&repository, &recipe).next();
+            package.is_some_and(|it| {
+                it.json.get("workspaces").is_none() && it.json.get("scripts").is_some_and(|all| all.get(name).is_some())
+            })
+        };
+        self.recipe_path(container).is_some_and(has_it) && !self.recipe_has(container, OTHER_VERSIONS)
     }
 
     /// The packages of npm that a container's program needs, if the repository has it: by the Dockerfile of its image, or as

@@ -3,7 +3,7 @@
 use std::cell::LazyCell;
 
 use super::beside::OwnScript;
-use super::data::{OFFICIAL, PACKAGE_MANAGERS, holds};
+use super::data::{OFFICIAL, holds};
 use super::mounted::file_at;
 use super::shells::has_dash;
 use super::starter::Starter;
@@ -165,7 +165,7 @@ impl Cluster<'_> {
         let script = words.join(" ");
         let starter = starter.or_else(|| Some(Starter::new(&image.path, image.line, &script, &entry.command)));
         entry.file.get_or_insert(script);
-        let is_manager = entry.shell.is_none() && entry.command.first().is_some_and(|it| holds(&PACKAGE_MANAGERS, it));
+        let is_manager = entry.shell.is_none() && self.runs_own_script(container, &entry.command);
         (entry.pid1 == Pid1::Shell || is_manager).then_some(Started { entry, starter })
     }
 

@@ -139,7 +139,7 @@ impl Project<'_> {
             let help = diagnostic.finding.help.as_deref().unwrap_or_default();
             let takes_away = super::taken_away(help);
             // Others may have their data where the line says.
-            let moves_data = diagnostic.rule.id == "database-without-volume";
+            let moves_data = diagnostic.rule.id == "database-without-volume" && help.contains("mount the volume");
             let is_edit = moves_data || EDITS.iter().any(|verb| help.starts_with(verb));
             // The strategy that is wrong for most may be the only one for the rest, and so may a field that is refused.
             let few =

@@ -173,12 +173,6 @@ pub(super) fn settle(
                 None => !outdated.contains(folder_of(location(it))),
             }
     };
-    // A file that cannot be read, or a chart that is not rendered, is in no build.
-    let is_built = |it: &Diagnostic| {
-        it.built.is_some()
-            || worlds.is_none_or(|worlds| worlds.is_input(it.finding.span.source))
-            || location(it).contains("/templates/")
-    };
     let is_released = |it: &Diagnostic| {
         let is_of_production = || {
             let mut roots = it.built.iter().flat_map(|built| &built.roots).map(|root| root.name_in_project.as_str());
@@ -186,7 +180,7 @@ pub(super) fn settle(
                 || sources.get(it.finding.span.source).is_some_and(|it| is_for_users(it.within_project()))
         };
         it.object.as_ref().zip(repositories).is_some_and(|(object, all)| {
-            all.sets_image(location(it), &object.name) || is_of_production() && all.deploys(location(it), is_built(it))
+            all.sets_image(location(it), &object.name) || is_of_production() && all.deploys(location(it))
         })
     };
     let is_given_up = |file: &&str| repositories.is_some_and(|all| all.is_given_up(file));
@@ -215,7 +209,7 @@ pub(super) fn settle(
         let is_deployed = || {
             diagnostic.severity == Severity::Error
                 && *since >= question.left
-                && repositories.is_some_and(|all| all.deploys(location(diagnostic), is_built(diagnostic)))
+                && repositories.is_some_and(|all| all.deploys(location(diagnostic)))
         };
         if !has_ended && (diagnostic.rule.group == rule::Group::Input && is_told() || is_deployed()) {
             continue;

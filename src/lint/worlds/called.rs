@@ -7,6 +7,7 @@ use foldhash::HashSet;
 use super::around::{Call, Calls};
 use super::pattern::Pattern;
 use crate::cluster::is_for_users;
+use crate::compose::kustomize::join;
 use crate::compose::roots::{self, Recipes};
 use crate::source::folder_of;
 
@@ -28,15 +29,13 @@ pub(in crate::lint) fn overlays(recipes: &Recipes, calls: Calls<'_>) -> BTreeSet
     folders.into_iter().filter(|folder| is_wanted(folder)).map(str::to_owned).collect()
 }
 
-/// Whether a document or a script in a folder says to apply files that its kustomization names, and nothing there says to
+/// Whether a document or a script in a folder says to apply each file that its kustomization names, and nothing there says to
 /// build it.
 pub(super) fn is_applied_by_files(folder: &str, recipes: &Recipes, calls: Calls<'_>) -> bool {
     let own: Vec<Call> = calls(folder).into_iter().filter(|call| folder_of(&call.file) == folder).collect();
-    let named = |call: &Call| {
-        let path = format!("{folder}/{}", call.path.trim_start_matches("./"));
-        recipes.get(folder).is_some_and(|it| it.names.iter().any(|(name, role)| *name == path && !role.is_part()))
-    };
-    own.iter().any(named) && !Called::new(&own, recipes).may_name(folder)
+    let is_named = |path: &str| own.iter().any(|it| join(folder, &it.path).is_some_and(|named| named == path));
+    recipes.get(folder).is_some_and(|it| !it.names.is_empty() && it.names.iter().all(|(path, _)| is_named(path)))
+        && !Called::new(&own, recipes).may_name(folder)
 }
 
 /// What some calls lead to.
