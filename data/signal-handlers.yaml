@@ -47,3 +47,6 @@
 - {name: loco-rs, runs-in: rust, source: "https://github.com/loco-rs/loco/blob/master/src/app.rs"}
 - {name: trillium, runs-in: rust, source: "https://github.com/trillium-rs/trillium/blob/main/server-common/src/server.rs"}
 - {name: volo, runs-in: rust, source: "https://github.com/cloudwego/volo/blob/main/volo-http/src/server/mod.rs"}
+- {name: colyseus, runs-in: node, source: "https://docs.colyseus.io/server/graceful-shutdown"}
+- {name: "@colyseus/core", runs-in: node, source: "https://docs.colyseus.io/server/graceful-shutdown"}
+- {name: fastmcp, runs-in: python, source: "https://github.com/modelcontextprotocol/python-sdk (it serves HTTP by Uvicorn)"}

@@ -1,5 +1,6 @@
 use crate::cluster::{Cluster, Starter};
 use crate::finding::{Finding, Severity};
+use crate::hook::Pid1;
 
 /// What has a package manager run a script in another folder.
 const ELSEWHERE: &[&str] = &["--cwd", "--dir", "--filter", "--prefix", "--workspace", "-C", "-F", "workspace"];
@@ -45,7 +46,9 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
             !manager.ends_with('x') && process.entry.command.iter().take_while(|it| *it != "--").any(moves);
         let folder = if is_elsewhere { "; start it in the folder of that package, as by `workingDir`" } else { "" };
         let may_pass = cluster.may_pass_signal_on(container, manager);
+        let is_behind_shell = process.entry.pid1 == Pid1::Shell;
         let unless = match manager {
+            _ if is_behind_shell => "",
             "yarn" => "; Yarn 4 passes the signal on, but not through a `yarnPath`",
             "pnpm" if may_pass => {
                 "; pnpm 11.29 and later pass the signal on, and in this image 9 and 10 do to a script that is a single command"
@@ -55,22 +58,23 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
                 "; in this image, npm 10.8 and later pass the signal on to a script that is a single command"
             }
             "npm" if verb.is_none() && !runs_node(&process.entry.command) => {
-                "; with npm 10.9 or later, `exec` in front of the script's last command does it, too"
+                "; with npm 10.9 or later, `exec` in front of the script's last program, behind any `NAME=value`, does it, too"
             }
             _ => "",
         };
         let work = if container.ports.is_empty() && !cluster.is_exposed(container) { "work" } else { "requests" };
+        let taker = if is_behind_shell { "the shell in front of that" } else { manager };
         let finding = Finding::at(
             place,
             format!(
-                "container `{}` runs its program through `{}`: {manager} takes SIGTERM for itself, and the program is killed in the middle of its {work}",
+                "container `{}` runs its program through `{}`: {taker} takes SIGTERM for itself, and the program is killed in the middle of its {work}",
                 container.name(),
                 process.short_command()
             ),
         )
         .label(match process.starter {
             Some(Starter { path, line, .. }) => format!("`{path}:{line}` starts `{manager}`"),
-            None => format!("{manager} gets SIGTERM, the program does not"),
+            None => format!("{taker} gets SIGTERM, the program does not"),
         })
         .help(format!("start the program itself, {how}{folder}{unless}"))
         .about(container.subject());

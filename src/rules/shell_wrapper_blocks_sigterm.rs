@@ -1,6 +1,6 @@
 use crate::cluster::{Blocked, Cluster, Process, Starter, is_script};
 use crate::finding::{Finding, Severity};
-use crate::hook::Frame;
+use crate::hook::{Frame, is_shell};
 use crate::words::AT_LINE;
 
 pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
@@ -11,7 +11,10 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
             continue;
         }
         let shell = process.entry.shell.as_deref().unwrap_or("sh");
-        let program = process.entry.command.first().map_or("", String::as_str);
+        let program = match process.entry.command.as_slice() {
+            [inner, script, ..] if is_shell(inner) && is_script(script) => script,
+            words => words.first().map_or("", String::as_str),
+        };
         let killed = match cluster.grace_of(container.workload) {
             Some(grace) => format!("killed {} s after the deletion", grace.seconds),
             None => "killed when the grace period ends".to_owned(),

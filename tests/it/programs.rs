@@ -36,9 +36,10 @@ fn a_second_pod_would_start_the_same_jobs() {
         ("python", "requirements.txt", "flask # no apscheduler\n", "", false),
         ("golang", "go.mod", "require github.com/robfig/cron/v3 v3.0.1\n", "", true),
         ("golang", "go.mod", "require github.com/robfig/cron/v3 v3.0.1 // indirect\n", "", false),
-        ("eclipse-temurin", "pom.xml", SPRING, "@EnableScheduling\nclass Tide {}\n", true),
-        ("eclipse-temurin", "pom.xml", SPRING, "// @EnableScheduling\nclass Tide {}\n", false),
-        ("eclipse-temurin", "pom.xml", &format!("{SPRING} shedlock-spring"), "@EnableScheduling\n", false),
+        ("eclipse-temurin", "pom.xml", SPRING, "@EnableScheduling\n@Scheduled\n", true),
+        ("eclipse-temurin", "pom.xml", SPRING, "@EnableScheduling\n", false),
+        ("eclipse-temurin", "pom.xml", SPRING, "// @EnableScheduling\n@Scheduled\n", false),
+        ("eclipse-temurin", "pom.xml", &format!("{SPRING} shedlock-spring"), "@EnableScheduling\n@Scheduled\n", false),
     ] {
         let recipe = format!("FROM {base}\nCOPY . .\nCMD [\"./tide\"]\n");
         let manifests = [("k8s/web.yaml", WEB), ("k8s/service.yaml", SERVICE)];

@@ -241,7 +241,7 @@ impl Cluster<'_> {
                 .map(|(place, why)| perhaps(Need::Other, place, why)),
         );
         if self.beside.is_some() && !self.runs_several(workload) {
-            let why = "its source code starts jobs by a clock, which each of its pods may do";
+            let why = "its program may start jobs by a clock, in each of its pods";
             obstacles.extend(self.clock_in_code(workload).map(|place| perhaps(Need::Other, place, why)));
         }
         obstacles.extend(self.sign_of_state(workload).map(|(place, why)| perhaps(Need::State, place, why)));

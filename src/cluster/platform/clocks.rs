@@ -17,9 +17,9 @@ const MANIFESTS: &[&str] = &[
     "requirements.txt",
 ];
 
-/// What lets Spring call the methods that are `@Scheduled`, and the library by which only one pod does.
+/// What has Spring call a method when it is due, and the library by which only one pod does.
 /// Source: <https://docs.spring.io/spring-framework/reference/integration/scheduling.html>, lukas-krecan/ShedLock
-const OF_SPRING: (&str, &str) = ("@EnableScheduling", "shedlock");
+const OF_SPRING: ([&str; 2], &str) = (["@EnableScheduling", "@Scheduled"], "shedlock");
 
 impl Cluster<'_> {
     /// The container with such a program.
@@ -28,7 +28,8 @@ impl Cluster<'_> {
         *self.clocks.get(workload.id as usize)?.get_or_init(find)
     }
 
-    /// An image that is told what to start, or source code that several are built from, may have its clock in another program.
+    /// Whether a container's program has one. An image that is told what to start, or source code that several are built from,
+    /// may have it in another program.
     fn has_clock(&self, container: ContainerRef<'_>) -> bool {
         let own = container.words().next().is_none().then(|| self.recipe_path(container)).flatten();
         let Some((repository, recipe)) = own else { return false };
@@ -41,11 +42,13 @@ impl Cluster<'_> {
         let Some((folder, text)) = nearest.map(|(folder, text)| (folder, text.to_ascii_lowercase())) else {
             return false;
         };
-        let (mark, lock) = OF_SPRING;
+        let (marks, lock) = OF_SPRING;
         is_only_recipe_in(&repository, folder)
             && (self.dependencies_of(container).is_some_and(|all| all.iter().any(|name| holds(&CLOCKS, name)))
                 || names_clock(&text)
-                || text.contains("springframework") && !text.contains(lock) && self.code_has(&repository, folder, mark))
+                || text.contains("springframework")
+                    && !text.contains(lock)
+                    && marks.iter().all(|mark| self.code_has(&repository, folder, mark)))
     }
 }
 

@@ -57,7 +57,7 @@ impl Cluster<'_> {
         let repository = self.repository(container)?;
         let image = Image::parse(container.container.image_or_pattern()?);
         let only = || match *recipes(&repository) {
-            [(path, title)] if title == repository.name && self.is_only_image(&image) => Some(path),
+            [(path, title)] if title == repository.name => Some(path),
             _ => None,
         };
         let path =
@@ -65,8 +65,8 @@ impl Cluster<'_> {
         Some((repository, path))
     }
 
-    /// Whether a container is alone in its pod with the image that `helm create` writes, has no settings for nginx, and none of its ports is where that listens: whoever
-    /// installs the chart names the real one.
+    /// Whether a container has the image that `helm create` writes, and is no nginx: it is alone in its pod, has no settings
+    /// for one, and other ports. Whoever installs the chart names the real image.
     pub(super) fn is_left_by_helm(&self, container: ContainerRef<'_>) -> bool {
         self.is_chart
             && container.image() == Some("nginx:1.16.0")
@@ -230,7 +230,7 @@ fn recipes(repository: &Repository) -> Vec<(&str, &str)> {
     repository.files.iter().filter_map(|path| Some((path.as_str(), title(path, repository)?))).collect()
 }
 
-/// Whether a folder has one of them at most.
+/// Whether a folder has one Dockerfile at most.
 pub(super) fn is_only_recipe_in(repository: &Repository, folder: &str) -> bool {
     recipes(repository).iter().filter(|(path, _)| Path::new(path).starts_with(folder)).count() <= 1
 }

@@ -68,16 +68,18 @@ impl Cluster<'_> {
 
     /// Whether a command of a Dockerfile has the package manager of its base run a script of the `package.json` beside it.
     pub(super) fn runs_own_script(&self, container: ContainerRef<'_>, command: &[String]) -> bool {
-        const OTHER_VERSIONS: &[&str] = &["corepack", "npm@", "set version", "yarn@"];
+        // What gives it another version, or another shell.
+        const OTHERS: &[&str] = &["corepack", "npm@", "script-shell", "set version", "yarn@"];
         let words: Vec<&str> = command.iter().map(String::as_str).collect();
         let (["npm" | "yarn", name] | ["npm" | "yarn", "run", name]) = *words else { return false };
         let has_it = |(repository, recipe): (Arc<Repository>, String)| {
-            let package = self.packages_around(&repository, &recipe).next();
+            let has_own_shell = self.read(&repository, ".npmrc").is_some_and(|it| it.contains("script-shell"));
+            let package = self.packages_around(&repository, &recipe).next().filter(|_| !has_own_shell);
             package.is_some_and(|it| {
                 it.json.get("workspaces").is_none() && it.json.get("scripts").is_some_and(|all| all.get(name).is_some())
             })
         };
-        self.recipe_path(container).is_some_and(has_it) && !self.recipe_has(container, OTHER_VERSIONS)
+        self.recipe_path(container).is_some_and(has_it) && !self.recipe_has(container, OTHERS)
     }
 
     /// The packages of npm that a container's program needs, if the repository has it: by the Dockerfile of its image, or as

@@ -20,7 +20,7 @@ use crate::finding::Label;
 use crate::join::{Join, both};
 use crate::lint::File;
 use crate::lint::file::duplicates;
-use crate::model::{Object, Problem, ProblemKind};
+use crate::model::{Body, Object, Problem, ProblemKind};
 use crate::source::{SourceId, Span, folder_of, to_u32, up_from};
 
 /// Where Kubebuilder puts samples. It names them in each README that it writes.
@@ -137,6 +137,10 @@ impl Worlds {
                 self.fates.insert(file.id, Fate::LeftOut);
                 continue;
             }
+            if self.only_patches_services(file, recipe.id) {
+                self.fates.insert(file.id, Fate::Part);
+                continue;
+            }
             self.fates.insert(file.id, Fate::Forgotten);
             if file.objects.iter().any(Object::is_analysed) {
                 recipes.insert(recipe.id);
@@ -156,6 +160,17 @@ impl Worlds {
             }
         }
         self
+    }
+
+    /// Whether a file has nothing but Services without a selector, which are called as those that a kustomization builds.
+    fn only_patches_services(&self, file: &File, recipe: SourceId) -> bool {
+        let is_patch = |object: &Object| {
+            let mut built =
+                self.built().filter(|it| it.rendering.inputs.contains(&recipe)).flat_map(|it| &it.file.objects);
+            matches!(&object.body, Body::Service(service) if service.selector.is_none())
+                && built.any(|it| it.kind.value == object.kind.value && it.name() == object.name())
+        };
+        !file.objects.is_empty() && file.objects.iter().all(is_patch)
     }
 
     /// Whether a problem is about one of Flux's own settings in the very kustomization that it is told to build.
