@@ -44,7 +44,7 @@ pub use platform::argo::InvalidSpec;
 #[cfg(feature = "cli")]
 pub(crate) use platform::beside::loads_image;
 pub(crate) use platform::beside::{Beside, is_pipeline};
-pub use platform::beside::{Command, Repositories, Repository, TooOld, is_dockerfile, is_script};
+pub use platform::beside::{Command, Repositories, Repository, TooOld, is_dockerfile, is_java_build, is_script};
 pub(crate) use platform::budgets::makes_budgets;
 pub use platform::deaf::{DeafProgram, Interpreter};
 pub use platform::evict::{MisplacedEvict, Veto};

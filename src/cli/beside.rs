@@ -1,6 +1,7 @@
 //! Dockerfiles, scripts and what makes clusters, which are found with the manifests, and read only if somebody asks.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::hash::Hash;
 use std::io::{BufRead, BufReader, Read};
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, LazyLock, Mutex, OnceLock, PoisonError};
@@ -11,14 +12,14 @@ use super::called;
 use super::origins::CHART;
 use super::paths::{context_of, name_of, slashes};
 use super::{programs, retired, versions};
-use crate::cluster::{Interpreter, Repositories, Repository, TooOld, is_dockerfile, is_script, too_old};
+use crate::cluster::{Repositories, Repository, TooOld, is_dockerfile, is_java_build, is_script, too_old};
 
 /// Longer files are no recipes, and no scripts that somebody understands.
 const LONGEST: u64 = 256 * 1024;
 
 /// Whether a file may say what runs in an image, by its name.
 pub(super) fn is_for_images(name: &str) -> bool {
-    is_script(name) || is_dockerfile(name)
+    is_script(name) || is_dockerfile(name) || is_java_build(name)
 }
 
 /// The repositories that some files are in.
@@ -39,17 +40,8 @@ pub(super) fn repositories(mut files: Vec<PathBuf>) -> Repositories {
     };
     let repositories = Repositories::new(build_images, near, |path| read(Path::new(path)));
     // Several containers may run what is in one folder.
-    let listening: Mutex<HashMap<(String, Interpreter), Option<bool>>> = Mutex::default();
-    let listens = move |folder: &str, interpreter| {
-        let mut listening = listening.lock().unwrap_or_else(PoisonError::into_inner);
-        let known = listening.entry((folder.to_owned(), interpreter));
-        *known.or_insert_with(|| programs::handles_stop(Path::new(folder), interpreter))
-    };
-    let found: Mutex<HashMap<(String, &str), bool>> = Mutex::default();
-    let finds = move |folder: &str, word| {
-        let mut found = found.lock().unwrap_or_else(PoisonError::into_inner);
-        *found.entry((folder.to_owned(), word)).or_insert_with(|| programs::has_line(Path::new(folder), word))
-    };
+    let listens = once_a_key(|(folder, interpreter): &(PathBuf, _)| programs::handles_stop(folder, *interpreter));
+    let finds = once_a_key(|(folder, word): &(PathBuf, &str)| programs::has_line(folder, word));
     let (played_in, stoppers_in) = (once_a_path(called::played_in), once_a_path(called::stoppers_in));
     let commands_in = once_a_path(called::commands_in);
     let commands_above = once_a_path(move |manifest| called::commands_above(manifest, &commands_in));
@@ -70,8 +62,8 @@ pub(super) fn repositories(mut files: Vec<PathBuf>) -> Repositories {
     let code_in = once_a_path(programs::code_in);
     repositories
         .with_fillers(move |manifest| programs::filler_of(Path::new(manifest), &code_in))
-        .with_listeners(listens)
-        .with_finders(finds)
+        .with_listeners(move |folder, interpreter| listens(&(folder.into(), interpreter)))
+        .with_finders(move |folder, word| finds(&(folder.into(), word)))
 }
 
 /// Who tells what is too old in a cluster that one of some files makes, in the repository of a manifest, or that a README
@@ -113,10 +105,18 @@ fn old_clusters(files: Vec<PathBuf>) -> impl Fn(&str) -> Option<TooOld> {
 
 /// Many findings may be in one manifest, and many manifests in one folder.
 fn once_a_path<T: Clone>(look: impl Fn(&Path) -> T) -> impl Fn(&Path) -> T {
-    let known: Mutex<HashMap<PathBuf, T>> = Mutex::default();
-    move |path| {
+    once_a_key(look)
+}
+
+/// Keeps the answers of a function.
+fn once_a_key<K, T: Clone>(look: impl Fn(&K) -> T) -> impl Fn(&K) -> T
+where
+    K: ?Sized + ToOwned<Owned: Eq + Hash>,
+{
+    let known: Mutex<HashMap<K::Owned, T>> = Mutex::default();
+    move |key| {
         let mut known = known.lock().unwrap_or_else(PoisonError::into_inner);
-        known.entry(path.to_owned()).or_insert_with(|| look(path)).clone()
+        known.entry(key.to_owned()).or_insert_with(|| look(key)).clone()
     }
 }
 

@@ -51,6 +51,20 @@ fn a_second_pod_would_start_the_same_jobs() {
 }
 
 #[test]
+fn a_program_in_java_needs_no_dockerfile_for_its_clock() {
+    for (folder, severity) in [("tide", "info"), ("reports", "warning")] {
+        let (build, code) = (format!("{folder}/build.gradle"), format!("{folder}/src/Tide.java"));
+        let files = [
+            ("k8s/web.yaml", WEB),
+            ("k8s/service.yaml", SERVICE),
+            (&build, "plugins { id 'org.springframework.boot'; id 'com.google.cloud.tools.jib' }\n"),
+            (&code, "@EnableScheduling\n@Scheduled\n"),
+        ];
+        assert_eq!(first_finding("single-replica", &files)["severity"], severity, "{folder}");
+    }
+}
+
+#[test]
 fn a_clock_may_be_that_of_another_program() {
     let recipe = "FROM python\nCOPY . .\nCMD [\"./tide\"]\n";
     let told = WEB.replace("ports:", "args: [web], ports:");

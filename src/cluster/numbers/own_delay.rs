@@ -3,6 +3,7 @@
 mod named;
 mod trap;
 
+use std::cell::LazyCell;
 use std::sync::LazyLock;
 use std::time::Duration;
 
@@ -55,9 +56,9 @@ impl Cluster<'_> {
 
     /// Whether a container's program needs a package that waits long enough by default.
     fn waits_by_package(&self, container: ContainerRef<'_>, least: Duration) -> bool {
+        let all = LazyCell::new(|| self.dependencies_of(container).unwrap_or_default());
         let mut waiting = OWN_DELAYS.iter().filter_map(|row| row.package.as_ref());
-        self.dependencies_of(container)
-            .is_some_and(|all| waiting.any(|(name, seconds)| least.as_secs() <= *seconds && all.contains(name)))
+        waiting.any(|(name, seconds)| least.as_secs() <= *seconds && all.contains(name))
     }
 
     /// Whether a flag, a variable or a key in a file is called after such a delay, and has a time that is long enough. What a

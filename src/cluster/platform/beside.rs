@@ -8,9 +8,9 @@ use super::own_image::OwnImages;
 use crate::cluster::{Cluster, ContainerRef, Image, WorkloadRef};
 use crate::hook::interpreter;
 use crate::model::{Container, Object};
-use crate::source::Source;
+use crate::source::{Source, up_from};
 
-/// The files of a repository that are made for images: Dockerfiles and scripts.
+/// The files of a repository that are made for images: Dockerfiles, scripts, and the builds of Java.
 #[derive(Debug, Default)]
 pub struct Repository {
     /// Where it is, with `/` between folders.
@@ -321,19 +321,31 @@ impl Cluster<'_> {
     }
 
     pub(super) fn read(&self, repository: &Repository, path: &str) -> Option<String> {
-        self.beside.as_ref()?.repositories.text_of(&format!("{}/{path}", repository.folder.trim_end_matches('/')))
+        self.beside.as_ref()?.repositories.text_of(&repository.location_of(path))
+    }
+
+    /// The nearest folder above a path that has files of some names, and what is in these.
+    pub(super) fn nearest_above<'p>(
+        &self,
+        repository: &Repository,
+        path: &'p str,
+        names: &[&str],
+    ) -> Option<(&'p str, String)> {
+        up_from(path).skip(1).find_map(|folder| {
+            let read = |name: &&str| self.read(repository, format!("{folder}/{name}").trim_start_matches('/'));
+            let texts: Vec<String> = names.iter().filter_map(read).collect();
+            (!texts.is_empty()).then(|| (folder, texts.join("\n")))
+        })
     }
 
     /// Whether the source code in a folder of a repository handles SIGTERM.
     pub(super) fn listens(&self, repository: &Repository, folder: &str, interpreter: Interpreter) -> Option<bool> {
-        let folder = format!("{}/{folder}", repository.folder.trim_end_matches('/'));
-        (self.beside.as_ref()?.repositories.listens)(folder.trim_end_matches('/'), interpreter)
+        (self.beside.as_ref()?.repositories.listens)(&repository.location_of(folder), interpreter)
     }
 
     /// Whether a line of that code begins with a word.
     pub(super) fn code_has(&self, repository: &Repository, folder: &str, word: &'static str) -> bool {
-        let folder = format!("{}/{folder}", repository.folder.trim_end_matches('/'));
-        self.beside.as_ref().is_some_and(|beside| (beside.repositories.finds)(folder.trim_end_matches('/'), word))
+        self.beside.as_ref().is_some_and(|beside| (beside.repositories.finds)(&repository.location_of(folder), word))
     }
 
     /// The script of the repository that a word of a container's command means, where that is certain.
@@ -367,6 +379,11 @@ impl Cluster<'_> {
 }
 
 impl Repository {
+    /// Where one of its paths is.
+    fn location_of(&self, path: &str) -> String {
+        format!("{}/{path}", self.folder.trim_end_matches('/'))
+    }
+
     /// The only script that ends with a path as an image has it, or with as much of its end as any script does; and
     /// whether that is a relative path with its folders.
     fn script(&self, path: &str) -> Option<(&str, bool)> {
@@ -406,6 +423,14 @@ pub fn is_dockerfile(path: &str) -> bool {
         || name == "Containerfile"
         || name.ends_with(".Dockerfile")
         || name.strip_prefix("Dockerfile.").is_some_and(|suffix| suffix != "dockerignore")
+}
+
+/// What the files are called by which Maven and Gradle build. Jib and buildpacks make an image of that without a Dockerfile.
+pub(super) const JAVA_BUILDS: &[&str] = &["build.gradle", "build.gradle.kts", "pom.xml"];
+
+/// Whether a path is that of one of them.
+pub fn is_java_build(path: &str) -> bool {
+    JAVA_BUILDS.contains(&path.rsplit('/').next().unwrap_or(path))
 }
 
 /// Whether a volume hides what the image has at a path.

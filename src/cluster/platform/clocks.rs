@@ -1,21 +1,11 @@
 //! Programs of the repository that start jobs when they are due: a second pod starts each of them once more.
 
+use super::beside::JAVA_BUILDS;
 use super::data::{CLOCKS, holds};
+use super::deaf::Interpreter;
 use super::own_image::is_only_recipe_in;
 use crate::cluster::{Cluster, ContainerRef, WorkloadRef};
-use crate::source::{Span, up_from};
-
-/// The files that say what a program depends on, but for npm's.
-const MANIFESTS: &[&str] = &[
-    "Cargo.toml",
-    "Gemfile",
-    "build.gradle",
-    "build.gradle.kts",
-    "go.mod",
-    "pom.xml",
-    "pyproject.toml",
-    "requirements.txt",
-];
+use crate::source::Span;
 
 /// What has Spring call a method when it is due, and the library by which only one pod does.
 /// Source: <https://docs.spring.io/spring-framework/reference/integration/scheduling.html>, lukas-krecan/ShedLock
@@ -31,18 +21,14 @@ impl Cluster<'_> {
     /// Whether a container's program has one. An image that is told what to start, or source code that several are built from,
     /// may have it in another program.
     fn has_clock(&self, container: ContainerRef<'_>) -> bool {
-        let own = container.words().next().is_none().then(|| self.recipe_path(container)).flatten();
-        let Some((repository, recipe)) = own else { return false };
-        let read =
-            |folder: &str, name: &str| self.read(&repository, format!("{folder}/{name}").trim_start_matches('/'));
-        let nearest = up_from(&recipe).skip(1).chain([""]).find_map(|folder| {
-            let texts: Vec<String> = MANIFESTS.iter().filter_map(|name| read(folder, name)).collect();
-            (!texts.is_empty() || read(folder, "package.json").is_some()).then(|| (folder, texts.join("\n")))
-        });
-        let Some((folder, text)) = nearest.map(|(folder, text)| (folder, text.to_ascii_lowercase())) else {
+        let recipe = || self.recipe_path(container).or_else(|| self.java_build_of(container));
+        let Some((repository, recipe)) = container.words().next().is_none().then(recipe).flatten() else {
             return false;
         };
-        let (marks, lock) = OF_SPRING;
+        let interpreted = [Interpreter::Node, Interpreter::Python, Interpreter::Rust].map(Interpreter::manifests);
+        let manifests = [&interpreted.concat(), JAVA_BUILDS, &["Gemfile", "go.mod"]].concat();
+        let Some((folder, text)) = self.nearest_above(&repository, &recipe, &manifests) else { return false };
+        let (text, (marks, lock)) = (text.to_ascii_lowercase(), OF_SPRING);
         is_only_recipe_in(&repository, folder)
             && (self.dependencies_of(container).is_some_and(|all| all.iter().any(|name| holds(&CLOCKS, name)))
                 || names_clock(&text)
@@ -54,7 +40,9 @@ impl Cluster<'_> {
 
 /// Whether such a file names one of the libraries as the program's own.
 fn names_clock(manifest: &str) -> bool {
-    let lines = manifest.lines().filter(|line| !line.contains("// indirect")).filter_map(|line| line.split('#').next());
+    // Of npm's only some blocks count.
+    let is_own = |line: &&str| !line.contains("// indirect") && !line.contains("\":");
+    let lines = manifest.lines().filter(is_own).filter_map(|line| line.split('#').next());
     let mut words = lines.flat_map(|line| line.split(|it: char| !it.is_ascii_alphanumeric() && !"-./".contains(it)));
     // Rust's `cron` only reads what a schedule says.
     words.any(|word| word != "cron" && holds(&CLOCKS, word.split("/v").next().unwrap_or(word)))

@@ -74,8 +74,8 @@ impl Cluster<'_> {
         let is_of_rust = || is_from_cargo() || self.is_package_above(&repository, &path, &entry.command);
         let interpreter = Interpreter::of(&entry.command).or_else(|| is_of_rust().then_some(Interpreter::Rust))?;
         let folder = self.source_of(&repository, &path, interpreter)?;
+        let is_deaf = self.listens(&repository, folder, interpreter) == Some(false);
         let starter = starter.map(|starter| (starter.path, starter.line)).or_else(|| Some((path, line?)));
-        let is_deaf = self.listens(&repository, &folder, interpreter) == Some(false);
         is_deaf.then(|| DeafProgram { command: shorten(&entry.command), starter })
     }
 
@@ -97,18 +97,9 @@ impl Cluster<'_> {
 
     /// The folder with the source code of a program: the nearest one above its Dockerfile that says what it depends on, or
     /// the whole repository where that is another part of it.
-    fn source_of(&self, repository: &Repository, recipe: &str, interpreter: Interpreter) -> Option<String> {
-        let mut folder = recipe;
-        while !folder.is_empty() {
-            folder = folder.rsplit_once('/').map_or("", |(above, _)| above);
-            let mut manifests = interpreter.manifests().iter();
-            let found = manifests.find_map(|name| self.read(repository, format!("{folder}/{name}").trim_matches('/')));
-            if let Some(text) = found {
-                let is_alone = !OF_NEIGHBOURS.iter().any(|mark| text.contains(mark));
-                return Some(if is_alone { folder.to_owned() } else { String::new() });
-            }
-        }
-        None
+    fn source_of<'r>(&self, repository: &Repository, recipe: &'r str, interpreter: Interpreter) -> Option<&'r str> {
+        let (folder, text) = self.nearest_above(repository, recipe, interpreter.manifests())?;
+        Some(if OF_NEIGHBOURS.iter().any(|mark| text.contains(mark)) { "" } else { folder })
     }
 }
 

@@ -1,5 +1,6 @@
 //! Containers that do nothing but stay: somebody opens a shell in them, and nobody misses them.
 
+use super::own_image::OF_NEW_CHART;
 use crate::cluster::{Cluster, ContainerRef, WorkloadRef};
 use crate::model::{Action, Container};
 
@@ -58,8 +59,8 @@ impl Cluster<'_> {
         let is_other = |word: &str| {
             word.ends_with("/sh") || word.ends_with("/bash") || !STARTERS.iter().any(|starter| word.contains(starter))
         };
-        // The tag is the chart's `appVersion`. There is no image of an nginx before 1.0.
-        container.image().is_some_and(|image| image == "nginx:1.16.0" || image.starts_with("nginx:0.")) && self.is_chart
+        // There is no image of an nginx before 1.0.
+        container.image().is_some_and(|image| image == OF_NEW_CHART || image.starts_with("nginx:0.")) && self.is_chart
             || container.command.is_some() && container.words().all(|word| word.is_some_and(is_other))
     }
 }

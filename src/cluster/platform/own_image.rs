@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::path::Path;
 use std::sync::Arc;
 
-use super::beside::{Repository, is_called_after, is_dockerfile, is_foreign, is_private};
+use super::beside::{Repository, is_called_after, is_dockerfile, is_foreign, is_java_build, is_private};
 use super::process::BARE;
 use super::shells::has_dash;
 use crate::cluster::{Cluster, ContainerRef, Image, Purpose};
@@ -22,6 +22,8 @@ pub(super) struct OwnImage {
     pub(super) has_dash: bool,
 }
 
+/// The image that `helm create` writes: the tag is the chart's `appVersion`.
+pub(super) const OF_NEW_CHART: &str = "nginx:1.16.0";
 /// Folders that say nothing about what is built in them.
 const PLAIN_FOLDERS: &[&str] = &["docker", "build", "container", "containers", "deploy", "deployment", "images", "src"];
 /// Endings of Dockerfiles that are not for users, or only help to build others.
@@ -65,11 +67,24 @@ impl Cluster<'_> {
         Some((repository, path))
     }
 
+    /// The build of Maven or Gradle in the folder that a container's image is called after, and its repository.
+    pub(super) fn java_build_of(&self, container: ContainerRef<'_>) -> Option<(Arc<Repository>, String)> {
+        let repository = self.repository(container)?;
+        let image = Image::parse(container.container.image_or_pattern()?);
+        let names = [Some(image.name), part_of(&image, &repository)];
+        let is_its = |path: &&String| {
+            let title = path.rsplit('/').nth(1).unwrap_or(&repository.name);
+            is_java_build(path) && names.iter().flatten().any(|name| name.eq_ignore_ascii_case(title))
+        };
+        let path = repository.files.iter().find(is_its)?.clone();
+        Some((repository, path))
+    }
+
     /// Whether a container has the image that `helm create` writes, and is no nginx: it is alone in its pod, has no settings
     /// for one, and other ports. Whoever installs the chart names the real image.
     pub(super) fn is_left_by_helm(&self, container: ContainerRef<'_>) -> bool {
         self.is_chart
-            && container.image() == Some("nginx:1.16.0")
+            && container.image() == Some(OF_NEW_CHART)
             && self.containers(container.workload).count() == 1
             && !container.mounts.iter().any(|it| it.path.contains("nginx"))
             && !container.ports.is_empty()

@@ -1,6 +1,9 @@
 //! What a chart says about itself in its `Chart.yaml`.
 
+use super::keys::first;
 use crate::policy::Version;
+use crate::source::SourceId;
+use crate::yaml::Value;
 
 /// Whether a path is that of a chart's recipe.
 pub fn is_recipe(path: &str) -> bool {
@@ -28,8 +31,13 @@ pub fn is_published(recipe: &str) -> bool {
 
 /// Whether a chart depends on one of a name, or in a folder of that name, as its recipe says.
 pub(crate) fn depends_on(recipe: &str, name: &str) -> bool {
-    let all = recipe.split_once("dependencies:").map_or("", |(_, all)| all);
-    all.split(|letter: char| !letter.is_alphanumeric() && !"-_.".contains(letter)).any(|word| word == name)
+    let Some(parsed) = first(SourceId(0), recipe) else { return false };
+    let all = parsed.trees.first().and_then(|tree| tree.root().get("dependencies"));
+    let mut said = all.iter().flat_map(|all| all.value.items()).flat_map(|it| [it.get("name"), it.get("repository")]);
+    said.any(|it| {
+        let Some(Value::Str(text)) = it.map(|it| it.value.value()) else { return false };
+        text.trim_end_matches('/').rsplit('/').next() == Some(name)
+    })
 }
 
 /// Where `>=1.25.0-0 <1.31`, `^1.25`, `1.25 - 1.30` and the like begin.
@@ -42,6 +50,12 @@ fn lower_end(range: &str) -> Option<Version> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_dependency_is_known_by_its_name_or_its_folder() {
+        let recipe = "dependencies:\n- {name: web, repository: 'file://../site/'} # no cache\nkeywords: [queue]\n";
+        assert_eq!(["web", "site", "cache", "queue"].map(|name| depends_on(recipe, name)), [true, true, false, false]);
+    }
 
     #[test]
     fn a_range_begins_with_the_oldest_version() {

@@ -18,7 +18,7 @@ use crate::source::{Source, folder_of};
 /// where there is something of that kind anybody looks for the program.
 pub(super) fn settle(diagnostics: &mut [Diagnostic], repositories: &Repositories, files: &[Option<&File>]) {
     let (mut fillers, mut players, mut cut) = (BTreeMap::new(), BTreeMap::new(), BTreeMap::new());
-    let (mut past, mut shelved) = (BTreeMap::new(), BTreeMap::new());
+    let (mut past, mut past_charts, mut shelved) = (BTreeMap::new(), BTreeMap::new(), BTreeMap::new());
     for diagnostic in diagnostics.iter_mut().filter(|it| !it.is_live) {
         let Some(file) = files.get(diagnostic.finding.span.source.0 as usize).copied().flatten() else { continue };
         let location = file.source.location();
@@ -54,7 +54,7 @@ pub(super) fn settle(diagnostics: &mut [Diagnostic], repositories: &Repositories
             "; Airflow reads this Pod, and changes it first".to_owned()
         } else if is_of_form && is_cut() {
             format!("; `{CUT_OUT}` says that this is a copy from which something was cut")
-        } else if is_past_chart(&file.source, repositories) {
+        } else if *past_charts.entry(location).or_insert_with(|| is_past_chart(&file.source, repositories)) {
             "; the chart's README says that it is no longer in use".to_owned()
         } else if diagnostic.built.is_some() {
             continue;

@@ -272,8 +272,8 @@ pub(super) fn system_of(container: ContainerRef<'_>) -> Option<&'static System> 
         words.any(|word| names(word) || names(word.rsplit('/').next().unwrap_or(word)))
     };
     // The start script of an image runs another script in place of the server.
-    let is_other = |it: &str| it.starts_with('/') || !["entrypoint", "start", "="].iter().any(|word| it.contains(word));
-    let has_script = container.words().next().flatten().and_then(|it| it.strip_suffix(".sh")).is_some_and(is_other);
+    let is_task = |it: &str| it.starts_with('/') || !["entrypoint", "start", "="].iter().any(|word| it.contains(word));
+    let has_script = container.words().next().flatten().and_then(|it| it.strip_suffix(".sh")).is_some_and(is_task);
     let is_started = container.container.command.is_none() && !has_script && !system.is_given_program(container)
         || is_among(&|word| START_SCRIPTS.contains(&word) || system.servers.iter().any(|known| known == word));
     let is_other = is_among(&|word| {
