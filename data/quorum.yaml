@@ -4,7 +4,7 @@
 # images      last parts of image names; with a slash, the last two
 # flags       one of these has to be among the words of the command and the arguments, or the variables of `env`
 # also        and one of these
-# in_files    where that one names a file of a known ConfigMap, the word that has to be in it
+# in_files    where that one names a file of a known ConfigMap, the setting that has to be on in it
 # inline      says the same as a flag, in a variable that holds a whole configuration
 #   variables the names of such variables
 #   or_files  whether a mounted file counts, too
@@ -26,6 +26,8 @@
 # leaves      whether a member that stops in order leaves the group, which then counts anew
 # admits      the command without which a new pod is no member
 # admits_with where that is only so in some setups: how one of the settings begins then
+# admits_unless  what spares that command, in a variable or a mounted file
+# keeps_list  whether members with data may refuse another list of members, where no command admits one
 # source      where the system's documentation says so
 
 - name: etcd
@@ -69,6 +71,8 @@
     or_files: true
     says: ['"raft"', 'storageraft{']
   unless: ['storage"consul"', '"storage":{"consul"']
+  admits: operator raft join
+  admits_unless: retry_join
   source: https://developer.hashicorp.com/vault/docs/internals/integrated-storage
 
 - name: CockroachDB
@@ -151,6 +155,7 @@
     default: false
   admits: kafka-metadata-quorum.sh add-controller
   admits_with: [KAFKA_CONTROLLER_QUORUM_BOOTSTRAP_SERVERS, KAFKA_CFG_CONTROLLER_QUORUM_BOOTSTRAP_SERVERS]
+  keeps_list: true
   source: https://kafka.apache.org/documentation/#kraft
 
 - name: Redpanda

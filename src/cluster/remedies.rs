@@ -36,10 +36,11 @@ pub(crate) fn is_grace(text: &str, place: Span) -> bool {
 }
 
 impl Cluster<'_> {
-    /// A longer grace period. Safe, except where it would not be granted.
+    /// A longer grace period. Safe, except where it would not be granted, or no pod takes new work for minutes.
     pub fn raise_grace(&self, workload: WorkloadRef<'_>, seconds: u64) -> Option<Repair> {
         let seconds = i64::try_from(seconds).ok()?;
-        self.with_grace(Repair::safe(format!("set `{GRACE}: {seconds}`")), workload, seconds)
+        let halts = seconds > 120 && self.strategy_of(workload) == StrategyKind::Recreate;
+        self.with_grace(Repair::safe(format!("set `{GRACE}: {seconds}`")).risky_if(halts), workload, seconds)
     }
 
     /// A preStop delay for a container that has no hook, and the grace period that it needs.

@@ -265,7 +265,12 @@ impl Worlds {
             return !is_built || rule.group == Group::Input && finding.subject.object().is_none();
         };
         finding.related.push(label.clone());
-        rule.group == Group::Input || finding.severity.unwrap_or(rule.severity) == Severity::Error
+        let is_error = finding.severity.unwrap_or(rule.severity) == Severity::Error;
+        if is_error && is_built && rule.group != Group::Input {
+            // What is applied is right by itself.
+            finding.severity = Some(Severity::Warning);
+        }
+        is_error || rule.group == Group::Input
     }
 }
 

@@ -81,7 +81,7 @@ pub enum ProblemKind {
     WithoutEffect,
     /// `patch-without-effect` as a warning: a patch for an object that there is not, but something near it
     WithoutObject,
-    /// `patch-without-effect` as an info: a patch for an object of which nothing is left, or that has no say about pods
+    /// `patch-without-effect` as an info: a patch for an object of which nothing is left, that has no say about pods, or that repeats itself
     LeftOver,
     /// `kustomization-refused` as an info: a file outside of the folder, for which it wants an option, or a folder that
     /// nobody is told to apply

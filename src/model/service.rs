@@ -20,6 +20,8 @@ pub struct Service {
     pub has_external_ips: bool,
     /// `type`
     pub kind: Field<String>,
+    /// `loadBalancerClass`
+    pub balancer_class: Field<String>,
     /// `clusterIP`
     pub cluster_ip: Field<String>,
     /// `publishNotReadyAddresses`

@@ -17,6 +17,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         }
         let own = whole_seconds(cluster.shortest_delay(workload));
         let Some(delay) = delay.set().filter(|delay| delay.value.saturating_add(own) < DEFAULT_DELAY) else { continue };
+        let advice = format!("set `scaleDownDelaySeconds: {DEFAULT_DELAY}`");
         out.push(
             Finding::at(
                 delay.place(),
@@ -27,8 +28,8 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
                 ),
             )
             .label(format!("less than {DEFAULT_DELAY} s"))
-            .help(format!("remove the line: {DEFAULT_DELAY} s are the default"))
-            .repair(Repair::safe("remove `scaleDownDelaySeconds`").remove(block.span, &["scaleDownDelaySeconds"]))
+            .help(format!("{advice}, as is the default"))
+            .repair(Repair::safe(advice).set(block.span, &["scaleDownDelaySeconds"], DEFAULT_DELAY))
             .about(workload.subject()),
         );
     }

@@ -38,7 +38,9 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
             // Two pods on one node need twice the memory, and may want the same files.
             let repair = Repair::risky("start the new pod before the old one stops");
             let (numbers, repair) = workload.start_new_first(repair);
-            finding.help(format!("set {numbers} in `updateStrategy.rollingUpdate`")).repair(repair)
+            let is_doubtful = repair.as_ref().is_some_and(|repair| !cluster.bears(repair));
+            let doubt = if is_doubtful { ", if each node has room for two pods, and they may run at once" } else { "" };
+            finding.help(format!("set {numbers} in `updateStrategy.rollingUpdate`{doubt}")).repair(repair)
         });
     }
 }

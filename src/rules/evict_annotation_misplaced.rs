@@ -17,6 +17,9 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
                     let finding = Finding::at(annotation.place(), message).label("not on the pods");
                     let help = format!("move it to {}", place_on_pods(workload));
                     match Veto::of(annotation).filter(|_| workload.is_replicated() || workload.is_per_node()) {
+                        Some(_) if cluster.allows_eviction_anyway(workload, annotation) => {
+                            finding.help("remove the annotation: the pods of a DaemonSet hold no node")
+                        }
                         Some(Veto { by, .. }) => {
                             finding.help(format!("{help}, if {by} is never to give up their nodes"))
                         }
@@ -33,6 +36,9 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
                 .label("no longer read")
                 .help(match annotation.value.known().map(String::as_str) {
                     Some("false") => "remove the annotation: that is the default",
+                    _ if workload.is_replicated() => {
+                        "remove the annotation; if Karpenter is never to give up their nodes, give the pods `karpenter.sh/do-not-disrupt: \"true\"`"
+                    }
                     _ => "write `karpenter.sh/do-not-disrupt: \"true\"` into the annotations of the pod template",
                 }),
             };

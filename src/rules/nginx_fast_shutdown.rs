@@ -23,6 +23,11 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         let enough = cluster.grace_after(container, delay);
         let short = cluster.grace_of(container.workload).filter(|grace| grace.seconds < enough);
         let grace = short.map_or_else(String::new, |_| format!(", with `terminationGracePeriodSeconds: {enough}`"));
+        // It finds the running one by the same file.
+        let mut words = container.words().flatten().flat_map(str::split_whitespace);
+        let settings =
+            words.find(|it| *it == "nginx" || it.ends_with("/nginx")).and_then(|_| words.find(|it| *it == "-c"));
+        let settings = settings.and_then(|_| words.next()).map_or_default(|file| format!(" -c {file}"));
         let place =
             container.exec_hook_place().or_else(|| container.image.place()).unwrap_or_else(|| container.title());
         let mut finding = Finding::at(
@@ -36,7 +41,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         .label("SIGTERM cuts requests that are under way")
         .help(match pid_file(&image).map(|usual| cluster.pid_file_of_nginx(container).unwrap_or(usual)) {
             Some(file) => format!(
-                "use nginx {since} or later, or quit and wait: `sleep {delay}; nginx -s quit; while [ -e {file} ]; do sleep 1; done`{grace}"
+                "use nginx {since} or later, or quit and wait: `sleep {delay}; nginx{settings} -s quit; while [ -e {file} ]; do sleep 1; done`{grace}"
             ),
             None => format!("use {} {since} or later", image.name),
         })

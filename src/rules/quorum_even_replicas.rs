@@ -32,6 +32,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         )
         .label(label)
         .about(workload.subject());
+        let is_sealed = cluster.starts_sealed(workload);
         let mut finding = if quorum.arbiter {
             finding.help(format!("remove the arbiter: without it {} members vote", members - 1))
         } else {
@@ -39,9 +40,14 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
             let is_apart = cluster.keeps_apart(workload).is_some();
             if let Some(list) = cluster.list_of_members(workload, members) {
                 let added = format!("{}-{members}", workload.object.name());
+                let then = if cluster.keeps_list_of_members(workload) {
+                    "only for a new group: one that runs may not start with another list, and has to be migrated"
+                } else {
+                    "a group that runs may have to admit it by a command"
+                };
                 finding
                     .because(list, format!("lists the members, without `{added}`"))
-                    .help(format!("{advice}, and add `{added}` to the list of members first; a group that runs may have to admit it by a command"))
+                    .help(format!("{advice}, and add `{added}` to the list of members first; {then}"))
             } else if let Some(list) = hidden {
                 finding
                     .because(list, "lists the members")
@@ -54,7 +60,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
                 finding
                     .because(script, "may list the members")
                     .help(format!("{advice}, and see that its script counts the new one among the members"))
-            } else if is_apart || quorum.admits.is_some() {
+            } else if is_apart || quorum.admits.is_some() || is_sealed {
                 let when = if is_apart { ", once there is a place for it apart from the others" } else { "" };
                 let admit = |command| format!(", and admit the new pod by `{command}`, unless a script does");
                 finding.help(format!("{advice}{when}{}", quorum.admits.map_or_default(admit)))
@@ -66,6 +72,9 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
                 finding.help(advice).repair(repair)
             }
         };
+        if is_sealed {
+            finding.help = finding.help.map(|help| format!("{help}; then unseal it"));
+        }
         if !quorum.arbiter && cluster.lacks_volumes_for(workload, members + 1) {
             finding.help = finding.help.map(|help| format!("{help}; first add a PersistentVolume for the new pod"));
         }

@@ -1063,7 +1063,7 @@ fn no_fix_breaks_values_that_nothing_names() {
     write("values-eu.yaml", "lifecycle: {preStop: {exec: {command: [sleep, \"15\"]}}}\n");
     assert_eq!(diff(chart.path(), "missing-prestop-delay"), "", "production would have two handlers");
     let report = String::from_utf8(print(chart.path(), &["--isolated"])).unwrap();
-    assert!(report.contains("1 file of values that nothing here applies, such as values-eu.yaml"), "{report}");
+    assert!(report.contains("1 file of values that no manifest here applies, such as values-eu.yaml"), "{report}");
 }
 
 #[test]
@@ -1195,7 +1195,13 @@ fn a_webhook_of_a_chart_leaves_out_the_namespace_of_its_release() {
     write("charts/web/templates/web.yaml", webhook);
     let report = report(project.path(), &["--isolated", "--select", "webhook-blocks-itself"]);
     let help = report["diagnostics"][0]["help"].as_str().unwrap();
-    assert!(help.contains("values: [{{ .Release.Namespace }}]"), "{help}");
+    assert!(help.contains("in the template") && help.contains("values: [{{ .Release.Namespace }}]"), "{help}");
+    for (names, findings) in [("kube-system", 1), ("kube-system, gate", 0)] {
+        let expression = format!("{{key: kubernetes.io/metadata.name, operator: NotIn, values: [{names}]}}");
+        let selector = format!("namespaceSelector: {{matchExpressions: [{expression}]}}\n    rules:");
+        write("charts/web/templates/web.yaml", &webhook.replace("rules:", &selector));
+        assert_eq!(severities(&project, "webhook-blocks-itself").len(), findings, "{names}");
+    }
 }
 
 #[test]

@@ -80,7 +80,7 @@ impl Cluster<'_> {
     /// Where a Service says that some of its traffic stays on the node where it arrives, if it has such traffic.
     /// Source: kubernetes `pkg/proxy/topology.go`, `CategorizeEndpoints`.
     pub fn local_policy(&self, service: Of<'_, Service>, of: PolicyOf) -> Option<Span> {
-        let external = service.is_external();
+        let external = service.is_external() && !self.passes_nodes_by(service);
         let (policy, counts) = match of {
             PolicyOf::Internal => (&service.body.internal_traffic_policy, true),
             PolicyOf::External => (&service.body.external_traffic_policy, external),

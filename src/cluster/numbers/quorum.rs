@@ -99,6 +99,11 @@ impl Cluster<'_> {
         (named(0).is_some() && named(members).is_none()).then_some(last)
     }
 
+    /// Whether a group that runs may refuse another such list.
+    pub fn keeps_list_of_members(&self, workload: WorkloadRef<'_>) -> bool {
+        self.member_of(workload).is_some_and(|member| member.keeps_list())
+    }
+
     /// Where a variable lists the members of a group, whose value is in no manifest here.
     pub fn hidden_list_of_members(&self, workload: WorkloadRef<'_>) -> Option<Span> {
         let mut variables = self.containers(workload).flat_map(|container| self.written_variables(container));
@@ -168,8 +173,9 @@ impl Cluster<'_> {
         let members = replicas.declared.max(replicas.lowest).filter(|members| *members > 1)?;
         let member = self.member_of(workload).filter(|member| !member.knows_no_peers())?;
         let Member { votes, system, .. } = member;
+        let texts = self.texts_of(member.container);
         // As in `server.4=zk-3:2888:3888:observer`.
-        let has_observers = self.texts_of(member.container).iter().any(|(_, text)| text.contains("888:observer"));
+        let has_observers = texts.iter().any(|(_, text)| text.contains("888:observer"));
         let is_other_number = self.has_members_elsewhere(&member, members) || member.lists_fewer_than(members);
         let votes = if is_other_number { Match::Unknown } else { votes };
         // An arbiter votes, too.
@@ -198,7 +204,7 @@ impl Cluster<'_> {
                 even: system.even,
                 has_observers,
                 leaves: system.leaves,
-                admits: member.admits(),
+                admits: member.admits(&texts),
             },
         ))
     }

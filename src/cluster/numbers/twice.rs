@@ -216,7 +216,8 @@ impl Cluster<'_> {
         let all_serve = || self.containers(workload).any(|it| self.is_ingress_controller(it) || is_listed(it));
         if let Some((false, place)) = election.filter(|_| !all_serve()) {
             // What answers clients may act only when it is asked, and do so several times at once.
-            let need = if self.exposure_of(workload).is_some() { Need::Other } else { Need::Lead };
+            let is_asked = self.exposure_of(workload).is_some();
+            let need = if is_asked || self.shares_work(workload) { Need::Other } else { Need::Lead };
             obstacles.push(Obstacle { need, place, why: "it elects no leader, so two of them act at once".to_owned() });
         }
         if let Some(claim) = self.loose_claim(workload) {
@@ -240,9 +241,8 @@ impl Cluster<'_> {
                 .or_else(|| self.sign_of_sessions(workload))
                 .map(|(place, why)| perhaps(Need::Other, place, why)),
         );
-        if self.beside.is_some() && !self.runs_several(workload) {
-            let why = "its program may start jobs by a clock, in each of its pods";
-            obstacles.extend(self.clock_in_code(workload).map(|place| perhaps(Need::Other, place, why)));
+        if let Some(place) = self.clock_in_code(workload).filter(|_| !self.runs_several(workload)) {
+            obstacles.push(perhaps(Need::Other, place, "its program may start jobs by a clock, in each of its pods"));
         }
         obstacles.extend(self.sign_of_state(workload).map(|(place, why)| perhaps(Need::State, place, why)));
         if let Some(place) = written {
@@ -254,6 +254,16 @@ impl Cluster<'_> {
             obstacles.push(perhaps(Need::Turn, place, "the old pod stops before a new one starts"));
         }
         obstacles
+    }
+
+    /// Whether each pod of a workload has its own part of the work: jobs from a queue, a shard, or calls of a webhook.
+    fn shares_work(&self, workload: WorkloadRef<'_>) -> bool {
+        let says_so = |word: &str| {
+            let (flag, value) = word.split_once('=').unwrap_or((word, word));
+            value == "webhook" || flag.starts_with('-') && flag.ends_with("sharding") && value != "false"
+        };
+        workload.is_only_a_worker()
+            || self.containers(workload).any(|it| self.worker_word(it).is_some() || it.words().flatten().any(says_so))
     }
 
     /// A workload before this one whose server of the same system has the same data folder, by one claim.

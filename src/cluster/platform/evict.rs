@@ -77,7 +77,7 @@ impl Cluster<'_> {
         found
     }
 
-    /// Whether an annotation allows what the pods of a workload allow anyway.
+    /// Whether an annotation would change nothing on the pods of a workload: they may be evicted anyway.
     /// Source: cluster-autoscaler `FAQ.md`, "What types of pods can prevent CA from removing a node?".
     pub fn allows_eviction_anyway(&self, workload: WorkloadRef<'_>, annotation: &Label) -> bool {
         let is_free = || {
@@ -86,6 +86,7 @@ impl Cluster<'_> {
         };
         match (annotation.key.as_str(), annotation.value.known().map(String::as_str)) {
             (SAFE_TO_EVICT, Some("true")) => is_free(),
+            (SAFE_TO_EVICT, Some("false")) => workload.is_per_node(),
             (DO_NOT_DISRUPT | DO_NOT_EVICT, Some("false")) => true,
             _ => false,
         }

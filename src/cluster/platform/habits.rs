@@ -9,12 +9,14 @@ use crate::model::{Action, Container, Field};
 /// Programs that a server may have beside it in its container, or start for a piece of work, and that serve no clients.
 const HELPERS: &[&str] = &[
     "Xvfb",
+    "celerybeat",
     "chrome",
     "chromium",
     "consul",
     "consul-template",
     "cron",
     "crond",
+    "datadog",
     "ffmpeg",
     "logrotate",
     "newrelic-daemon",

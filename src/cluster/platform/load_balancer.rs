@@ -83,6 +83,7 @@ impl Cluster<'_> {
     pub fn direct_targets<'c>(&'c self, workload: WorkloadRef<'c>) -> impl Iterator<Item = DirectTarget<'c>> {
         self.services_of(workload).filter(|service| !service.is_udp()).flat_map(move |service| {
             let own = self.direct_by(service).map(|(label, aws)| (service.object, label.place(), aws));
+            let own = own.or_else(|| Some((service.object, class_of_auto_mode(service)?, true)));
             let routes = self.routes_of(service).filter_map(move |route| {
                 // What a Service says wins.
                 let counts = || {
@@ -199,7 +200,7 @@ impl Cluster<'_> {
         let policy = service.external_traffic_policy.set().filter(|policy| policy.value == "Local")?;
         let annotations = &service.object.metadata.annotations;
         let announced = annotations.entries.iter().any(|label| begins(&ANNOUNCERS, &label.key));
-        if !service.has_balancer() || announced || self.direct_by(service).is_some() {
+        if !service.has_balancer() || announced || self.direct_by(service).is_some() || self.passes_nodes_by(service) {
             return None;
         }
         let written = CHECKS.iter().find_map(|row| {
@@ -211,6 +212,12 @@ impl Cluster<'_> {
             Some(NodeCheck { seconds: Some(interval.checked_mul(failures)?), place: written.place() })
         });
         Some(written.unwrap_or_else(|| NodeCheck { seconds: None, place: policy.place() }))
+    }
+
+    /// Whether the load balancer of a Service itself sends to pods, and not through their nodes.
+    pub(in crate::cluster) fn passes_nodes_by(&self, service: Of<'_, Service>) -> bool {
+        let is_own = |(label, aws): (&Label, bool)| aws && label.key != ALB_TARGET_TYPE;
+        service.has_balancer() && self.direct_by(service).is_some_and(is_own) || class_of_auto_mode(service).is_some()
     }
 
     /// The annotation of a Service that makes a load balancer send to pods directly, and whether it is one of AWS.
@@ -230,7 +237,7 @@ impl Cluster<'_> {
                     if aws { is_alb(route) } else { is_of_google(route) && !self.is_for_other_gateways(route) }
                 }),
                 // In a cluster, GKE notes on the Service which groups of endpoints it has made.
-                None if !aws && self.is_live(service.id) => {
+                None if !aws && service.object.live().is_some() => {
                     service.has_balancer()
                         || service.object.metadata.annotations.get("cloud.google.com/neg-status").is_none()
                 }
@@ -320,6 +327,14 @@ impl GoogleGateways {
 fn is_for_ingress(label: &Label) -> bool {
     label.key == ALB_TARGET_TYPE
         || label.key == GKE_NEG && label.value.known().is_some_and(|value| !value.contains("exposed_ports"))
+}
+
+/// Where a Service asks EKS Auto Mode for a load balancer, which sends to pods unless it is told otherwise.
+/// Source: <https://docs.aws.amazon.com/eks/latest/userguide/auto-networking.html>
+fn class_of_auto_mode(service: Of<'_, Service>) -> Option<Span> {
+    let class = service.body.balancer_class.set().filter(|class| class.value == "eks.amazonaws.com/nlb")?;
+    (service.has_balancer() && service.object.metadata.annotations.get(NLB_TARGET_TYPE).is_none())
+        .then(|| class.place())
 }
 
 /// The annotation that makes a load balancer send to pods directly, and whether it is one of AWS.

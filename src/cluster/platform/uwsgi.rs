@@ -14,7 +14,8 @@ impl Process<'_> {
     /// Whether uWSGI is told to have a master. Without one it ends at once, with `die-on-term` or without; some other options
     /// bring one, too. Source: tried with uWSGI 2.0.31.
     pub fn has_master(&self) -> bool {
-        self.entry.command.iter().any(|word| word == "-M" || word.starts_with("--master"))
+        let asks = |word: &str| word.starts_with("--master") || ["-M", "--cheaper", "--stats"].contains(&word);
+        self.entry.command.iter().filter_map(|word| word.split('=').next()).any(asks)
             || self.container.env.iter().any(|variable| variable.name == "UWSGI_MASTER")
     }
 }

@@ -44,10 +44,11 @@ impl SelfBlocking<'_> {
         }
         let namespace = if self.is_of_chart { "{{ .Release.Namespace }}" } else { self.namespace };
         let expression = format!("{{key: {NAMESPACE_NAME}, operator: NotIn, values: [{namespace}]}}");
+        let how = if self.is_of_chart { ", in the template" } else { "" };
         if self.webhook.namespace_selector.is_some() {
-            format!("leave out its own namespace: `{expression}` in `matchExpressions` of `namespaceSelector`")
+            format!("leave out its own namespace{how}: `{expression}` in `matchExpressions` of `namespaceSelector`")
         } else {
-            format!("leave out its own namespace: `namespaceSelector: {{matchExpressions: [{expression}]}}`")
+            format!("leave out its own namespace{how}: `namespaceSelector: {{matchExpressions: [{expression}]}}`")
         }
     }
 }
@@ -90,7 +91,11 @@ impl Cluster<'_> {
                 let workload = self.answers(configuration, webhook)?;
                 let namespace = webhook.namespace.known().map_or("", String::as_str);
                 let has_node = self.template_of(workload).is_some_and(|it| !it.spec.node_name.is_absent());
-                let is_blocked = !(at_binding && has_node) && self.must_pass(webhook, workload, namespace);
+                // Without a release, Helm takes `default`.
+                let is_of_chart = self.is_chart && namespace == "default";
+                let is_blocked = !(at_binding && has_node)
+                    && self.must_pass(webhook, workload, namespace)
+                    && !(is_of_chart && may_spare_release(webhook));
                 is_blocked.then(|| {
                     let is_other = |it: &WorkloadRef<'_>| {
                         it.id != workload.id
@@ -110,10 +115,12 @@ impl Cluster<'_> {
                         .flat_map(Selector::wanted)
                         .filter(is_own)
                         .min_by_key(|(key, _)| key.ends_with("component"));
-                    // Without a release, Helm takes `default`.
-                    let is_of_chart = self.is_chart && namespace == "default";
-                    let has_neighbours =
-                        !others.is_empty() || namespace == "default" && !is_of_chart || names_namespaces(webhook);
+                    // Its pods may be in any namespace.
+                    let is_release = |it: &Object| it.kind.value == "HelmRelease";
+                    let has_neighbours = !others.is_empty()
+                        || self.objects().any(is_release)
+                        || namespace == "default" && !is_of_chart
+                        || names_namespaces(webhook);
                     SelfBlocking { webhook, workload, namespace, at_binding, has_neighbours, own_label, is_of_chart }
                 })
             })
@@ -213,6 +220,13 @@ fn webhooks(object: &Object) -> Option<&Vec<Webhook>> {
 fn names_namespaces(webhook: &Webhook) -> bool {
     let none = Labels { block: None, entries: Vec::new(), incomplete: false };
     webhook.namespace_selector.as_ref().is_some_and(|selector| matches(selector, &none) == Match::No)
+}
+
+/// Whether a webhook leaves out a namespace by its name, which may be the one that its chart is installed in.
+fn may_spare_release(webhook: &Webhook) -> bool {
+    let expressions = webhook.namespace_selector.iter().flat_map(|selector| &selector.expressions);
+    let mut names = expressions.flat_map(|it| &it.values).filter_map(Field::known);
+    names.any(|name| !name.starts_with("kube-"))
 }
 
 /// Whether the API server asks about each pod that gets a node. A Binding does not have the labels of its pod.

@@ -95,7 +95,7 @@ impl Cluster<'_> {
 
     /// Whether a workload is a server of Vault or OpenBao, and nothing in sight unseals it.
     /// Source: <https://developer.hashicorp.com/vault/docs/concepts/seal>
-    fn starts_sealed(&self, workload: WorkloadRef<'_>) -> bool {
+    pub(crate) fn starts_sealed(&self, workload: WorkloadRef<'_>) -> bool {
         let is_server = |it: ContainerRef<'_>| {
             matches!(it.image_name(), Some("openbao" | "vault" | "vault-enterprise"))
                 && it.container.words().flatten().flat_map(str::split_whitespace).any(|word| word == "server")

@@ -321,6 +321,11 @@ fn wrong_type(node: &Node<'_>, wanted: &str, input: Input<'_>) -> Problem {
         (Value::Map(entries), "a string") if entries.len() == 1 && node.get("path").is_some() => {
             help(problem, "write the path alone, without `path:`")
         }
+        (_, "a string")
+            if node.get("name").is_some() && ["envs", "files", "literals"].iter().any(|it| node.get(it).is_some()) =>
+        {
+            help(problem, "write `configMapGenerator:` or `secretGenerator:` above it")
+        }
         (Value::Map(_), "a string") => {
             help(problem, "put it in quotes if it is one text; else move it to where it belongs")
         }

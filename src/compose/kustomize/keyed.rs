@@ -267,7 +267,9 @@ fn repeated(item: &Node<'_>, patch: &[Node<'_>], names: &[&str]) -> Option<Probl
     let message =
         format!("`kustomize build` drops this item: another one of the patch has `{name}: {}`", value(item, name));
     let related = Some((first.place, "only this one counts".to_owned()));
-    let problem = Problem { kind: ProblemKind::WithoutEffect, related, ..super::format::refused(item.place, message) };
+    let kind =
+        if says_all_of(first, item) && !deletes(first) { ProblemKind::LeftOver } else { ProblemKind::WithoutEffect };
+    let problem = Problem { kind, related, ..super::format::refused(item.place, message) };
     Some(if deletes(first) {
         help(problem, "remove the item with `$patch: delete`, and write `null` here for the fields that are to go")
     } else {

@@ -4,7 +4,7 @@ use std::cell::LazyCell;
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::defaults::BY_SCRIPT;
-use super::variants::{self, agreed, differs_in_numbers, is_one};
+use super::variants::{self, LEAVE, agreed, differs_in_numbers, is_one};
 use super::{ASK_FOR_BUDGET, nulls};
 use crate::cluster::{OTHER_IMAGE, are_namesakes, is_for_users};
 use crate::compose::kustomize::OTHER_WORKLOADS;
@@ -178,13 +178,7 @@ impl Project<'_> {
                 let others = count(built.of - names.len(), "other overlay");
                 let note = |help: &mut String| *help = noted(help, &format!("that changes {others}, too"));
                 diagnostic.finding.help.iter_mut().filter(|_| is_edit).for_each(note);
-            } else if names.len() < built.of
-                && !is_chart
-                && (diagnostic.finding.repair.is_some()
-                    || is_edit
-                    || OTHER_EDITS.iter().any(|words| help.starts_with(words))
-                    || ADDING.contains(&diagnostic.rule.id))
-            {
+            } else if names.len() < built.of && !is_chart && !help.starts_with(LEAVE) {
                 let heir = match diagnostic.rule.id {
                     "missing-pdb" => on_top(users, &names, "kind: PodDisruptionBudget"),
                     "missing-prestop-delay" => on_top(users, &names, "preStop:"),
@@ -364,10 +358,6 @@ const ADDING: &[&str] = &["missing-pdb", "missing-prestop-delay"];
 
 /// How help begins that names a line to write.
 const EDITS: &[&str] = &["add `", "below `", "remove `", "set `", "write `"];
-
-/// How help begins that changes a base without naming a line to write.
-const OTHER_EDITS: &[&str] =
-    &["add a `", "delete ", "did you mean `", "first ", "if `", "narrow ", "raise ", "select ", "write at "];
 
 /// How many applications are named.
 const NAMED: usize = 3;

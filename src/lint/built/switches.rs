@@ -28,10 +28,15 @@ impl Carrier<'_> {
                 ours.whole_text().is_some_and(|text| !text.contains(name)) && others.any(|file| has(file, name))
             })
         };
-        // A chart may guard what it depends on, and a library has definitions for any.
+        // A chart may guard what it depends on, by its name, and a library has definitions for any.
         let (chart, _) = theirs.source.location().rsplit_once("templates/").unwrap_or_default();
         let is_of_library = [ours, theirs].iter().any(|file| is_called_a_partial(&file.source.path));
-        (ours.source.location().starts_with(chart) || is_of_library)
+        let names_pods = || {
+            let name = pods.and_then(|it| it.labels.value("app.kubernetes.io/name").or_else(|| it.labels.value("app")));
+            name.zip(theirs.whole_text()).is_none_or(|(name, text)| text.contains(name))
+        };
+        let is_in_reach = |path: &str| path != "Chart.yaml" && !path.starts_with("charts/") || names_pods();
+        (ours.source.location().strip_prefix(chart).is_some_and(is_in_reach) || is_of_library)
             && !selector(theirs, budget.start).any(|line| asks_for_others(line) || is_of_another(line))
     }
 }

@@ -105,6 +105,9 @@ impl Carrier<'_> {
             "quorum-even-replicas" if template.contains("until ") && help.contains("members first") => {
                 help.replacen("members first", "members first, unless the template makes that from the number", 1)
             }
+            "antiaffinity-blocks-surge" if help.starts_with("set `max") && !template.contains("trategy") => {
+                noted(&help, "the template needs a `strategy` for that")
+            }
             "missing-readiness-probe" => match switch {
                 Some(it) if is_for_probe(&it.message) => {
                     format!("try the one that the chart has, which may be off for a reason: {}; or {help}", it.message)

@@ -14,7 +14,7 @@ use crate::words::RAISE_QUOTA;
 const NAMED: usize = 3;
 
 /// How help begins where a line is right as it is.
-const LEAVE: &str = "leave it";
+pub(super) const LEAVE: &str = "leave it";
 
 /// What help says that counts in any build: a hook that is longer than the grace period is refused, a budget that spares no pod
 /// blocks, and a quota is too small, wherever that is.

@@ -31,6 +31,7 @@ pub(super) fn service(object: &Fields<'_, '_>) -> Service {
         lacks_ports: !has("ports"),
         has_external_ips: has("externalIPs"),
         kind: text("type").unless_empty(),
+        balancer_class: text("loadBalancerClass"),
         cluster_ip: text("clusterIP"),
         publish_not_ready: spec.as_ref().map_or_default(|spec| spec.boolean("publishNotReadyAddresses")),
         external_traffic_policy: text("externalTrafficPolicy"),

@@ -123,7 +123,7 @@ pub(in crate::render) fn unused_values(report: &Report) -> Option<String> {
     let unused = &report.coverage.unused_values;
     let (first, what) = (text::flat(unused.first()?), count(unused.len(), "file"));
     Some(format!(
-        "{what} of values that nothing here applies, such as {first}: `charts` in `lameduck.yaml` has a chart rendered with it"
+        "{what} of values that no manifest here applies, such as {first}: `charts` in `lameduck.yaml` has a chart rendered with it"
     ))
 }
 

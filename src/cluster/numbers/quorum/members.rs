@@ -10,6 +10,7 @@ use crate::cluster::platform::data::rows;
 use crate::cluster::platform::image::{Image, is_sidecar, program_of, without_hosts};
 use crate::cluster::relations::select::Match;
 use crate::cluster::{Cluster, ContainerRef, WorkloadRef};
+use crate::source::Span;
 
 static SYSTEMS: LazyLock<Vec<System>> = LazyLock::new(|| rows(include_str!("../../../../data/quorum.yaml")));
 
@@ -71,6 +72,9 @@ pub(super) struct System {
     admits: Option<String>,
     #[serde(default)]
     admits_with: Vec<String>,
+    admits_unless: Option<String>,
+    #[serde(default)]
+    keeps_list: bool,
     #[cfg_attr(not(test), expect(dead_code, reason = "for people, and for the test that each row has one"))]
     source: String,
 }
@@ -117,7 +121,7 @@ impl Cluster<'_> {
             let files = self.mounted_files(container);
             let has = |word: &str| files.iter().any(|file| has_setting(&file.text.value, word));
             let is_known = files.iter().any(|file| words().any(|it| it.ends_with(&file.path)));
-            match (has(word), is_known && !has("include")) {
+            match (files.iter().any(|file| is_on(&file.text.value, word)), is_known && !has("include")) {
                 (true, _) => Some(member),
                 (false, true) => None,
                 (false, false) => Some(Member { votes: Match::Unknown, ..member }),
@@ -229,11 +233,17 @@ impl Member<'_> {
         self.settings.iter().any(|word| word == "MONGODB_REPLICA_SET_MODE=secondary")
     }
 
-    /// The command without which a new pod is no member.
-    pub(super) fn admits(&self) -> Option<&'static str> {
-        let System { admits, admits_with, .. } = self.system;
+    /// The command without which a new pod is no member, given the texts of its variables and files.
+    pub(super) fn admits(&self, texts: &[(Span, &str)]) -> Option<&'static str> {
+        let System { admits, admits_with, admits_unless, .. } = self.system;
         let is_set = |begin: &String| self.settings.iter().any(|word| word.starts_with(begin));
-        admits.as_deref().filter(|_| admits_with.is_empty() || admits_with.iter().any(is_set))
+        let is_spared = admits_unless.iter().any(|it| texts.iter().any(|(_, text)| has_setting(text, it)));
+        admits.as_deref().filter(|_| !is_spared && (admits_with.is_empty() || admits_with.iter().any(is_set)))
+    }
+
+    /// Whether it may refuse another list of members once it has data.
+    pub(super) fn keeps_list(&self) -> bool {
+        self.system.keeps_list && self.admits(&[]).is_none()
     }
 
     /// Whether Kafka's list of voters is written out, and shorter than some pods are many: the others are only brokers.
@@ -260,8 +270,21 @@ impl Member<'_> {
 
 /// Whether a text holds a setting, white space and lines of comments aside.
 fn has_setting(text: &str, setting: &str) -> bool {
+    squeezed(text).contains(setting)
+}
+
+/// Whether it holds one that is not switched off: `jetstream {}`, but not `jetstream: disabled`.
+fn is_on(text: &str, setting: &str) -> bool {
+    const BETWEEN: [char; 4] = ['"', ':', '=', '{'];
+    squeezed(text).split(setting).skip(1).any(|rest| {
+        let value = rest.trim_start_matches(BETWEEN).trim_start_matches("enabled").trim_start_matches(BETWEEN);
+        !["disabled", "false", "off"].iter().any(|word| value.starts_with(word))
+    })
+}
+
+fn squeezed(text: &str) -> String {
     let lines = text.lines().filter(|line| !line.trim_start().starts_with(['#', '/', '*']));
-    lines.flat_map(str::split_whitespace).collect::<String>().contains(setting)
+    lines.flat_map(str::split_whitespace).collect()
 }
 
 fn says_inline(inline: &Inline, settings: &[String]) -> bool {
