@@ -292,6 +292,22 @@ fn a_switch_is_only_offered_if_it_may_guard_these_pods() {
 }
 
 #[test]
+fn a_switch_is_only_offered_for_a_dependency_that_it_names() {
+    for (label, words) in [("web", "the chart has one"), ("'{{ .Values.own }}'", "add a PodDisruptionBudget")] {
+        let Some((chart, write)) = begin_chart("") else { return };
+        write("charts/web/Chart.yaml", "apiVersion: v2\nname: web\nversion: 1.0.0\n");
+        write("charts/web/templates/web.yaml", WEB);
+        write("values.yaml", "guard: false\nown: desk\n");
+        let budget = format!(
+            "apiVersion: policy/v1\nkind: PodDisruptionBudget\nmetadata: {{name: it}}\n\
+             spec: {{maxUnavailable: 1, selector: {{matchLabels: {{app: {label} }} }} }}\n"
+        );
+        write("templates/budget.yaml", &format!("{{{{ if .Values.guard }}}}\n{budget}{{{{ end }}}}\n"));
+        advises(&chart, "missing-pdb", words);
+    }
+}
+
+#[test]
 fn a_longer_grace_period_is_not_enough_where_another_time_grows_with_it() {
     let Some((chart, write)) = begin_chart("") else { return };
     let web = |lines: &str| {

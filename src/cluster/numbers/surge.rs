@@ -99,7 +99,11 @@ impl Cluster<'_> {
         let is_cache = |word: &str| word.contains("allkeys-");
         let mut own = self.containers(workload).flat_map(ContainerRef::mounts_of_own_claims).peekable();
         let is_for_cache = |path: &str| path.split('/').any(|it| [".cache", "buildkit", "cache"].contains(&it));
-        own.peek().is_some() && own.all(|mount| is_for_cache(&mount.path))
+        let is_fetched = |path: &str| {
+            let mut starters = self.template_of(workload).into_iter().flat_map(|it| &it.spec.init_containers);
+            path.ends_with("/models") && starters.any(|it| it.words().flatten().any(|word| word.contains("download")))
+        };
+        own.peek().is_some() && own.all(|mount| is_for_cache(&mount.path) || is_fetched(&mount.path))
             || self.containers(workload).any(|it| says(it, &has_bucket))
             || self.main_container(workload).is_some_and(|it| says(it, &is_cache))
             || self.containers(workload).next().is_some() && self.containers(workload).all(|it| it.is_sentinel())

@@ -139,10 +139,11 @@ impl ContainerRef<'_> {
         let is_server = self.image_name().is_some_and(|it| it.starts_with("redis") || it.starts_with("valkey"))
             || words().any(|word| word.ends_with("redis-server") || word.ends_with("valkey-server"));
         let mut pairs = std::iter::once("exec").chain(words()).zip(words());
-        pairs.any(|(before, word)| {
-            word == "--sentinel" && is_server
-                || ["-c", "exec"].contains(&before) && ["redis-sentinel", "valkey-sentinel"].contains(&word)
-        })
+        is_server && self.name() == "sentinel"
+            || pairs.any(|(before, word)| {
+                word == "--sentinel" && is_server
+                    || ["-c", "exec"].contains(&before) && ["redis-sentinel", "valkey-sentinel"].contains(&word)
+            })
     }
 }
 

@@ -11,7 +11,7 @@ use crate::repair::Repair;
 /// Words in the names and paths of volumes with files that somebody would miss.
 const OF_DATA: &[&str] = &["data", "db", "storage", "uploads"];
 
-/// The same for what is yet to be sent, of which no other pod has a copy.
+/// The same for what is yet to be sent, of which no other pod has a copy. Squid's spool is its cache.
 const OF_QUEUES: &[&str] = &["outbox", "overflow", "queue", "spool"];
 
 /// The same where the only pod has them; several mostly share such files elsewhere.
@@ -178,7 +178,7 @@ impl Cluster<'_> {
                 || workload.is_stateful() && has_no_place() && !speaks_of(mount, &["cache", "config", "tmp"]);
             may_be_for_data && (has_no_copy() || is_of_member() && !self.gets_data_back(workload))
                 || is_alone && speaks_of(mount, OF_OWN_FILES) && !speaks_of(mount, &["cache", "static", "tmp"])
-                || speaks_of(mount, OF_QUEUES)
+                || speaks_of(mount, OF_QUEUES) && mount.path != "/var/spool/squid"
                 || self.is_named_for_uploads(workload, mount)
                 || speaks_of(mount, &["uploads"]) && !speaks_of(mount, &["cache", "temp", "tmp"])
                 || is_of_shipper(mount)
