@@ -50,6 +50,10 @@ fn may_be_meant(one: &str, other: &str) -> bool {
     let is_shorter =
         |short: &str, long: &str| short.is_empty() || OF_KINDS.contains(&long) && is_short_for(short, long);
     let (ours, theirs) = (own(one, other, &[]), own(other, one, &[]));
+    // What works beside an application is another object.
+    if theirs.is_empty() && ["beat", "consumer", "cron", "scheduler", "sidekiq", "worker"].contains(&ours.as_str()) {
+        return false;
+    }
     strsim::osa_distance(one, other) <= 1
         || is_shorter(&ours, &theirs)
         || is_shorter(&theirs, &ours)

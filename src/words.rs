@@ -15,6 +15,9 @@ pub(crate) use near_miss::{OR_ON_PODS, Stray, in_other_namespace};
 /// What stands between the path and the line in help that is about a script or a Dockerfile.
 pub(crate) const AT_LINE: &str = "`, line ";
 
+/// How help begins that changes an Application, and no workload.
+pub(crate) const IN_ARGO_CD: &str = "have Argo CD";
+
 /// How help begins for a quota that is too small.
 pub(crate) const RAISE_QUOTA: &str = "raise the quota";
 

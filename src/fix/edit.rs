@@ -349,8 +349,9 @@ impl Draft<'_, '_> {
                     return Ok(());
                 }
                 let value = value.nested(rest);
-                if into.text_span() == mapping.text_span() && own_entries(mapping).len() == 1 {
-                    // It is all there is, so that it cannot be taken out first.
+                let is_last = own_entries(mapping).last().is_some_and(|last| last.key_span == entry.key_span);
+                if into.text_span() == mapping.text_span() && is_last {
+                    // The new entry would come right behind it, and takes its place.
                     let end = bytes(entry.value.span()).end;
                     let text = if mapping.style() == Style::Flow {
                         flow::entry(key, &value, &self.brackets(mapping))
@@ -361,6 +362,11 @@ impl Draft<'_, '_> {
                     return Ok(());
                 }
                 self.insert(into, key, &value)?;
+            }
+            Spot::Through { mapping: into, entry: empty, merged: false, keys }
+                if is_line && into.style() == Style::Block && bytes(empty.value.span()).is_empty() =>
+            {
+                self.overwrite(into, &empty, &value.nested(keys))?;
             }
             _ => return Err("the place where it belongs is taken"),
         }

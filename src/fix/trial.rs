@@ -7,6 +7,8 @@ use super::apply::{Taken, round_of};
 use super::rounds::{Texts, WORSE_THAN_REFUSAL, WOULD_HARM, brings_error, reveals};
 use crate::repair::Applicability;
 use crate::report::Diagnostic;
+use crate::rule::Rule;
+use crate::rules::RULES;
 use crate::source::Sources;
 
 /// What all rules find in the files with some other texts.
@@ -14,8 +16,9 @@ pub(crate) type Tried<'t> = &'t dyn Fn(&Texts) -> Vec<Diagnostic>;
 
 /// Whether a finding has a fix that lets a hook run, which may then take too long.
 pub(crate) fn wakes_a_hook(diagnostic: &Diagnostic) -> bool {
-    const RULES: &[&str] = &["prestop-sh-c-split", "prestop-shell-syntax-without-shell", "prestop-unexpanded-variable"];
-    diagnostic.finding.fix.is_some() && RULES.contains(&diagnostic.rule.id)
+    const OF_HOOKS: &[&str] =
+        &["prestop-sh-c-split", "prestop-shell-syntax-without-shell", "prestop-unexpanded-variable"];
+    diagnostic.finding.fix.is_some() && OF_HOOKS.contains(&diagnostic.rule.id)
 }
 
 /// Whether a fix may bring an error: not one that is safe wherever it is made, nor one without which nobody can tell.
@@ -25,13 +28,17 @@ pub(crate) fn needs_trial(diagnostic: &Diagnostic) -> bool {
         && !reveals(diagnostic.rule)
 }
 
-/// Whether a fix mends a refused object, and a rule about what is worse than that does not run.
-pub(crate) fn is_unwatched(diagnostic: &Diagnostic, runs: impl Fn(&str) -> bool) -> bool {
-    diagnostic.finding.fix.is_some() && reveals(diagnostic.rule) && !WORSE_THAN_REFUSAL.iter().all(|rule| runs(rule))
+/// Whether a fix needs no trial only as long as certain rules run after it, and one of them does not: those about what is
+/// worse than a refusal where it mends one, and else all the usual ones.
+pub(crate) fn is_unwatched(diagnostic: &Diagnostic, runs: impl Fn(&Rule) -> bool) -> bool {
+    let watches = |rule: &&Rule| {
+        if reveals(diagnostic.rule) { WORSE_THAN_REFUSAL.contains(&rule.id) } else { rule.enabled }
+    };
+    diagnostic.finding.fix.is_some() && !needs_trial(diagnostic) && !RULES.iter().filter(watches).all(runs)
 }
 
-/// Takes back the fixes of findings that bring an error. Others are known to be there, too, but are kept quiet. Against those
-/// that are `unwatched`, by their numbers, only what is worse than a refusal counts.
+/// Takes back the fixes of findings that bring an error. Others are known to be there, too, but are kept quiet. Those that
+/// are `unwatched`, by their numbers, are tried, too.
 pub(crate) fn withdraw(
     sources: &Sources<'_>,
     diagnostics: &mut [Diagnostic],

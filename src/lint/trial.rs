@@ -10,7 +10,6 @@ use crate::fix;
 use crate::join::in_turn;
 use crate::repair::Applicability;
 use crate::report::{Diagnostic, Report};
-use crate::rules::RULES;
 use crate::source::{Role, Source, SourceId, Sources};
 
 /// Checks files, some of which have other texts than before.
@@ -27,7 +26,7 @@ pub(crate) fn try_fixes(
     let is_unwatched = |diagnostic: &Diagnostic| {
         let source = report.sources.get(diagnostic.finding.span.source.0 as usize);
         let config = LazyCell::new(|| settings.of(source.map_or("", Source::location)));
-        fix::is_unwatched(diagnostic, |id| RULES.iter().any(|rule| rule.id == id && config.selects(rule)))
+        fix::is_unwatched(diagnostic, |rule| config.selects(rule))
     };
     let unwatched: Vec<usize> =
         (0..).zip(&report.diagnostics).filter(|(_, it)| is_unwatched(it)).map(|(index, _)| index).collect();

@@ -235,8 +235,8 @@ pub struct Misplaced {
     pub span: Span,
     /// Whether the place where it belongs is taken.
     pub taken: bool,
-    /// Whether it asks for another way to update than step by step: `type: Recreate`, `type: OnDelete`, or a
-    /// `maxUnavailable` of all pods.
+    /// Whether it asks for another way to update than step by step: `type: Recreate`, `type: OnDelete`, a
+    /// `maxUnavailable` of all pods, or no surge for the only one.
     pub is_drastic: bool,
     /// What is in it that its kind refuses in the right place, too: `type: Recreate` of a StatefulSet.
     pub refused: Vec<String>,

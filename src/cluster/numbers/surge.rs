@@ -98,7 +98,8 @@ impl Cluster<'_> {
         // A Redis that may drop any key.
         let is_cache = |word: &str| word.contains("allkeys-");
         let mut own = self.containers(workload).flat_map(ContainerRef::mounts_of_own_claims).peekable();
-        let is_for_cache = |path: &str| path.split('/').any(|it| [".cache", "buildkit", "cache"].contains(&it));
+        let is_for_cache =
+            |path: &str| path.split('/').any(|it| [".cache", "buildkit", "cache", "scratch"].contains(&it));
         let is_fetched = |path: &str| {
             let mut starters = self.template_of(workload).into_iter().flat_map(|it| &it.spec.init_containers);
             path.ends_with("/models") && starters.any(|it| it.words().flatten().any(|word| word.contains("download")))

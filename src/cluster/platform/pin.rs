@@ -3,8 +3,8 @@
 use super::alone::is_device;
 use crate::cluster::numbers::surge::HOSTNAME;
 use crate::cluster::numbers::twice::is_of_system;
-use crate::cluster::{Cluster, Reach, WorkloadRef};
-use crate::model::{Operator, PodSpec, Storage, Term};
+use crate::cluster::{Cluster, Of, PolicyOf, Reach, WorkloadRef};
+use crate::model::{Operator, PodSpec, Service, Storage, Term};
 use crate::source::Span;
 
 /// Where a template names the one node that its pods run on.
@@ -115,7 +115,10 @@ impl Cluster<'_> {
             Storage::HostPath(path) if begins(path, &["/etc/", "/usr/"]) && !volume.is_on_every_node() => Some(path),
             _ => None,
         });
-        let has_address = self.listens_on_node(workload) || self.services_of(workload).any(|it| it.has_external_ips);
+        let is_only_there =
+            |it: Of<'_, Service>| !it.has_balancer() && self.local_policy(it, PolicyOf::External).is_some();
+        let has_address = self.listens_on_node(workload)
+            || self.services_of(workload).any(|it| it.has_external_ips || is_only_there(it));
         let folder = folder.map(|path| format!("once other nodes have the same files in `{path}`"));
         folder.or_else(|| has_address.then(|| "once no client counts on the address of that node".to_owned()))
     }

@@ -46,8 +46,11 @@ impl Carrier<'_> {
         let is_of_line =
             ["remove it,", "remove the line", "remove the annotation"].iter().any(|it| help.starts_with(it))
                 || help.ends_with(", remove it");
-        let marked = || self.text().get(place.start as usize..place.end as usize)?.split(':').next();
-        if let Some(field) = named.or_else(|| marked().filter(|_| is_of_line)) {
+        let line = self.text().get(place.start as usize..place.end as usize);
+        let marked = || line?.split(':').next();
+        // Another value of these is right where it is.
+        let at_fault = || marked().and_then(|key| if [GRACE, "paused"].contains(&key) { line } else { Some(key) });
+        if let Some(field) = named.or_else(|| at_fault().filter(|_| is_of_line)) {
             return format!("{help}{}", self.removal(field, object, origin));
         }
         let help = if self.is_count(origin) { help } else { super::in_layer(&help) };
@@ -79,8 +82,12 @@ impl Carrier<'_> {
     fn with_other_layer(&self, help: &str, object: &Object, place: Span) -> Option<String> {
         let files = [place, object.span].map(|it| self.world.origin(it).source);
         let path_of = |id| Some(&self.project.file(id).filter(|_| !files.contains(&id))?.source.path);
-        if help.contains(BY_SLEEP) {
-            let patch = self.files(place).find_map(path_of)?;
+        if help.contains(BY_SLEEP)
+            && let Some((id, patch)) = self.files(place).find_map(|id| Some((id, path_of(id)?)))
+        {
+            if self.project.file(id).and_then(File::whole_text).is_some_and(|text| text.contains("/preStop/exec/")) {
+                return Some(noted(help, &format!("by an operation in `{patch}`, in place of the one on its command")));
+            }
             let hook = self.text().get(place.start as usize..place.end as usize)?;
             let action =
                 ["tcpSocket", "httpGet"].into_iter().find(|it| hook.contains(&format!("{it}:"))).unwrap_or("exec");

@@ -16,7 +16,7 @@ use crate::repair::Repair;
 use crate::report::{Built, Diagnostic, Root};
 use crate::rule::{Group, Rule};
 use crate::source::{SourceId, Span};
-use crate::words::{AT_LINE, count, list, noted};
+use crate::words::{AT_LINE, IN_ARGO_CD, count, list, noted};
 
 impl Project<'_> {
     /// Puts findings of one rule at one place together, and says where they hold.
@@ -178,7 +178,8 @@ impl Project<'_> {
                 let others = count(built.of - names.len(), "other overlay");
                 let note = |help: &mut String| *help = noted(help, &format!("that changes {others}, too"));
                 diagnostic.finding.help.iter_mut().filter(|_| is_edit).for_each(note);
-            } else if names.len() < built.of && !is_chart && !help.starts_with(LEAVE) {
+            } else if names.len() < built.of && !is_chart && ![LEAVE, IN_ARGO_CD].iter().any(|it| help.starts_with(it))
+            {
                 let heir = match diagnostic.rule.id {
                     "missing-pdb" => on_top(users, &names, "kind: PodDisruptionBudget"),
                     "missing-prestop-delay" => on_top(users, &names, "preStop:"),

@@ -139,9 +139,10 @@ impl Carrier<'_> {
                 "keep one of them: files of values are merged, so a later one has to give the other action `null`"
                     .to_owned()
             }
-            _ if help.contains(BY_SLEEP) && is_block() => {
-                noted(&help, "with `exec: null` where an earlier file of values has a command, too")
-            }
+            _ if help.contains(BY_SLEEP) && is_block() => noted(
+                &help,
+                "with `exec: null` where an earlier file of values has a command, too; a later one with a command needs `sleep: null`",
+            ),
             "pdb-rejected" if (is_of_values || is_block()) && help.contains(BY_PATCH) => {
                 help.replace(BY_PATCH, "a file of values does it")
             }

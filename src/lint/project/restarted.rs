@@ -4,6 +4,7 @@ use crate::cluster::Repositories;
 use crate::finding::Severity;
 use crate::lint::File;
 use crate::report::Diagnostic;
+use crate::words::IN_ARGO_CD;
 
 /// The rule that advises to remove that number.
 const REMOVES_REPLICAS: &str = "replicas-fight-autoscaler";
@@ -13,7 +14,7 @@ pub(super) fn settle(diagnostics: &mut [Diagnostic], repositories: &Repositories
     let counts = |it: &&mut Diagnostic| it.rule.id == REMOVES_REPLICAS && it.severity > Severity::Info && !it.is_live;
     for Diagnostic { finding, object, .. } in diagnostics.iter_mut().filter(counts) {
         // Argo CD can be told to leave the number, so that the line stays.
-        let Some(help) = finding.help.as_mut().filter(|help| !help.starts_with("have Argo CD")) else { continue };
+        let Some(help) = finding.help.as_mut().filter(|help| !help.starts_with(IN_ARGO_CD)) else { continue };
         let file = files.get(finding.span.source.0 as usize).copied().flatten();
         let stopper =
             file.zip(object.as_ref()).and_then(|(file, it)| repositories.stopper_of(file.source.location(), &it.name));
