@@ -38,8 +38,9 @@ pub(crate) fn is_grace(text: &str, place: Span) -> bool {
 impl Cluster<'_> {
     /// A longer grace period. Safe, except where it would not be granted, or no pod takes new work for minutes.
     pub fn raise_grace(&self, workload: WorkloadRef<'_>, seconds: u64) -> Option<Repair> {
+        const MINUTES: i64 = 2 * 60;
         let seconds = i64::try_from(seconds).ok()?;
-        let halts = seconds > 120 && self.strategy_of(workload) == StrategyKind::Recreate;
+        let halts = seconds > MINUTES && self.strategy_of(workload) == StrategyKind::Recreate;
         self.with_grace(Repair::safe(format!("set `{GRACE}: {seconds}`")).risky_if(halts), workload, seconds)
     }
 

@@ -349,9 +349,10 @@ impl Draft<'_, '_> {
                     return Ok(());
                 }
                 let value = value.nested(rest);
-                let is_last = own_entries(mapping).last().is_some_and(|last| last.key_span == entry.key_span);
-                if into.text_span() == mapping.text_span() && is_last {
-                    // The new entry would come right behind it, and takes its place.
+                let entries = own_entries(mapping);
+                let is_last_line = is_line && entries.last().is_some_and(|last| last.key_span == entry.key_span);
+                if into.text_span() == mapping.text_span() && (entries.len() == 1 || is_last_line) {
+                    // It is all there is, or the new entry would begin in its line: so that takes its place.
                     let end = bytes(entry.value.span()).end;
                     let text = if mapping.style() == Style::Flow {
                         flow::entry(key, &value, &self.brackets(mapping))

@@ -17,7 +17,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
                     let finding = Finding::at(annotation.place(), message).label("not on the pods");
                     let help = format!("move it to {}", place_on_pods(workload));
                     match Veto::of(annotation).filter(|_| workload.is_replicated() || workload.is_per_node()) {
-                        Some(_) if cluster.allows_eviction_anyway(workload, annotation) => {
+                        Some(_) if workload.is_per_node() && cluster.allows_eviction_anyway(workload, annotation) => {
                             finding.help("remove the annotation: the pods of a DaemonSet hold no node")
                         }
                         Some(Veto { by, .. }) => {

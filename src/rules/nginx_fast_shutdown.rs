@@ -23,11 +23,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         let enough = cluster.grace_after(container, delay);
         let short = cluster.grace_of(container.workload).filter(|grace| grace.seconds < enough);
         let grace = short.map_or_else(String::new, |_| format!(", with `terminationGracePeriodSeconds: {enough}`"));
-        // It finds the running one by the same file.
-        let mut words = container.words().flatten().flat_map(str::split_whitespace);
-        let settings =
-            words.find(|it| *it == "nginx" || it.ends_with("/nginx")).and_then(|_| words.find(|it| *it == "-c"));
-        let settings = settings.and_then(|_| words.next()).map_or_default(|file| format!(" -c {file}"));
+        let settings = file_of_settings(container).map_or_default(|file| format!(" -c {file}"));
         let place =
             container.exec_hook_place().or_else(|| container.image.place()).unwrap_or_else(|| container.title());
         let mut finding = Finding::at(
@@ -55,6 +51,13 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         finding.timeline = cluster.timeline(container);
         out.push(finding);
     }
+}
+
+/// The file that nginx is started with. `nginx -s` needs the same one, to learn where the number of the process is.
+fn file_of_settings(container: ContainerRef<'_>) -> Option<&str> {
+    let words = container.container.words().flatten().flat_map(|it| it.split([' ', '\n', ';']));
+    let file = words.skip_while(|it| !it.ends_with("nginx")).skip_while(|it| *it != "-c").nth(1)?;
+    (file.starts_with('/') && !file.contains('$')).then_some(file)
 }
 
 /// The file that nginx removes when it is gone.

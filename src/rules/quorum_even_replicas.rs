@@ -62,7 +62,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
                     .help(format!("{advice}, and see that its script counts the new one among the members"))
             } else if is_apart || quorum.admits.is_some() || is_sealed {
                 let when = if is_apart { ", once there is a place for it apart from the others" } else { "" };
-                let admit = |command| format!(", and admit the new pod by `{command}`, unless a script does");
+                let admit = |command| format!(", and admit the new pod by `{command}`, unless it joins by itself");
                 finding.help(format!("{advice}{when}{}", quorum.admits.map_or_default(admit)))
             } else if cluster.may_list_members_in_file(workload) {
                 finding.help(format!("{advice}; if a mounted file lists the members, add the new one there first"))

@@ -1196,7 +1196,7 @@ fn a_webhook_of_a_chart_leaves_out_the_namespace_of_its_release() {
     let report = report(project.path(), &["--isolated", "--select", "webhook-blocks-itself"]);
     let help = report["diagnostics"][0]["help"].as_str().unwrap();
     assert!(help.contains("in the template") && help.contains("values: [{{ .Release.Namespace }}]"), "{help}");
-    for (names, findings) in [("kube-system", 1), ("kube-system, gate", 0)] {
+    for (names, findings) in [("kube-system, cert-manager", 1), ("kube-system, gate", 0)] {
         let expression = format!("{{key: kubernetes.io/metadata.name, operator: NotIn, values: [{names}]}}");
         let selector = format!("namespaceSelector: {{matchExpressions: [{expression}]}}\n    rules:");
         write("charts/web/templates/web.yaml", &webhook.replace("rules:", &selector));

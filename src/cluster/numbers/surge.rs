@@ -8,7 +8,7 @@ use crate::cluster::{
     Cluster, ContainerRef, Feature, Need, Obstacle, Of, Reach, RolloutNumbers, StrategyKind, WorkloadRef,
 };
 use crate::model::{
-    Amount, Claim, Field, PersistentVolumeClaim, Selector, Spanned, Storage, Term, Volume, WorkloadKind,
+    Amount, Claim, Field, Mount, PersistentVolumeClaim, Selector, Spanned, Storage, Term, Volume, WorkloadKind,
 };
 use crate::source::Span;
 
@@ -98,13 +98,14 @@ impl Cluster<'_> {
         // A Redis that may drop any key.
         let is_cache = |word: &str| word.contains("allkeys-");
         let mut own = self.containers(workload).flat_map(ContainerRef::mounts_of_own_claims).peekable();
-        let is_for_cache =
-            |path: &str| path.split('/').any(|it| [".cache", "buildkit", "cache", "scratch"].contains(&it));
-        let is_fetched = |path: &str| {
-            let mut starters = self.template_of(workload).into_iter().flat_map(|it| &it.spec.init_containers);
-            path.ends_with("/models") && starters.any(|it| it.words().flatten().any(|word| word.contains("download")))
+        let is_for_cache = |path: &str| path.split('/').any(|it| [".cache", "buildkit", "cache"].contains(&it));
+        let is_fetched = |mount: &Mount| {
+            let starters = self.template_of(workload).into_iter().flat_map(|it| &it.spec.init_containers);
+            let mut fillers = starters.filter(|it| it.mounts.iter().any(|own| own.volume == mount.volume));
+            mount.path.ends_with("/models")
+                && fillers.any(|it| it.words().flatten().any(|word| word.contains("download")))
         };
-        own.peek().is_some() && own.all(|mount| is_for_cache(&mount.path) || is_fetched(&mount.path))
+        own.peek().is_some() && own.all(|mount| is_for_cache(&mount.path) || is_fetched(mount))
             || self.containers(workload).any(|it| says(it, &has_bucket))
             || self.main_container(workload).is_some_and(|it| says(it, &is_cache))
             || self.containers(workload).next().is_some() && self.containers(workload).all(|it| it.is_sentinel())

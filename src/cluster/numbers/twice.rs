@@ -258,12 +258,11 @@ impl Cluster<'_> {
 
     /// Whether each pod of a workload has its own part of the work: jobs from a queue, a shard, or calls of a webhook.
     fn shares_work(&self, workload: WorkloadRef<'_>) -> bool {
-        let says_so = |word: &str| {
-            let (flag, value) = word.split_once('=').unwrap_or((word, word));
-            value == "webhook" || flag.starts_with('-') && flag.ends_with("sharding") && value != "false"
-        };
-        workload.is_only_a_worker()
-            || self.containers(workload).any(|it| self.worker_word(it).is_some() || it.words().flatten().any(says_so))
+        const FLAGS: &[&str] = &["--enable-sharding", "--enable-sharding=true", "--mode=webhook"];
+        self.containers(workload).any(|it| {
+            let is_worker = self.worker_word(it).is_some_and(|word| !word.contains("operator"));
+            is_worker || it.words().flatten().any(|word| FLAGS.contains(&word))
+        })
     }
 
     /// A workload before this one whose server of the same system has the same data folder, by one claim.

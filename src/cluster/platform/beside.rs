@@ -330,11 +330,11 @@ impl Cluster<'_> {
         repository: &Repository,
         path: &'p str,
         names: &[&str],
-    ) -> Option<(&'p str, String)> {
+    ) -> Option<(&'p str, Vec<String>)> {
         up_from(path).skip(1).find_map(|folder| {
             let read = |name: &&str| self.read(repository, format!("{folder}/{name}").trim_start_matches('/'));
             let texts: Vec<String> = names.iter().filter_map(read).collect();
-            (!texts.is_empty()).then(|| (folder, texts.join("\n")))
+            (!texts.is_empty()).then_some((folder, texts))
         })
     }
 

@@ -25,10 +25,12 @@ impl Cluster<'_> {
         let Some((repository, recipe)) = container.words().next().is_none().then(recipe).flatten() else {
             return false;
         };
-        let interpreted = [Interpreter::Node, Interpreter::Python, Interpreter::Rust].map(Interpreter::manifests);
-        let manifests = [&interpreted.concat(), JAVA_BUILDS, &["Gemfile", "go.mod"]].concat();
-        let Some((folder, text)) = self.nearest_above(&repository, &recipe, &manifests) else { return false };
-        let (text, (marks, lock)) = (text.to_ascii_lowercase(), OF_SPRING);
+        let known = [Interpreter::Node, Interpreter::Python, Interpreter::Rust].map(Interpreter::manifests);
+        let manifests = [&known.concat(), JAVA_BUILDS, &["Gemfile", "go.mod"]].concat();
+        let Some((folder, mut texts)) = self.nearest_above(&repository, &recipe, &manifests) else { return false };
+        // Of `package.json` only the dependencies count.
+        texts.retain(|text| !text.trim_start().starts_with('{'));
+        let (text, (marks, lock)) = (texts.join("\n").to_ascii_lowercase(), OF_SPRING);
         is_only_recipe_in(&repository, folder)
             && (self.dependencies_of(container).is_some_and(|all| all.iter().any(|name| holds(&CLOCKS, name)))
                 || names_clock(&text)
@@ -40,9 +42,7 @@ impl Cluster<'_> {
 
 /// Whether such a file names one of the libraries as the program's own.
 fn names_clock(manifest: &str) -> bool {
-    // Of npm's only some blocks count.
-    let is_own = |line: &&str| !line.contains("// indirect") && !line.contains("\":");
-    let lines = manifest.lines().filter(is_own).filter_map(|line| line.split('#').next());
+    let lines = manifest.lines().filter(|line| !line.contains("// indirect")).filter_map(|line| line.split('#').next());
     let mut words = lines.flat_map(|line| line.split(|it: char| !it.is_ascii_alphanumeric() && !"-./".contains(it)));
     // Rust's `cron` only reads what a schedule says.
     words.any(|word| word != "cron" && holds(&CLOCKS, word.split("/v").next().unwrap_or(word)))

@@ -98,8 +98,8 @@ impl Cluster<'_> {
     /// The folder with the source code of a program: the nearest one above its Dockerfile that says what it depends on, or
     /// the whole repository where that is another part of it.
     fn source_of<'r>(&self, repository: &Repository, recipe: &'r str, interpreter: Interpreter) -> Option<&'r str> {
-        let (folder, text) = self.nearest_above(repository, recipe, interpreter.manifests())?;
-        Some(if OF_NEIGHBOURS.iter().any(|mark| text.contains(mark)) { "" } else { folder })
+        let (folder, texts) = self.nearest_above(repository, recipe, interpreter.manifests())?;
+        Some(if texts.iter().any(|text| OF_NEIGHBOURS.iter().any(|mark| text.contains(mark))) { "" } else { folder })
     }
 }
 

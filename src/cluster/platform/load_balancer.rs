@@ -154,7 +154,7 @@ impl Cluster<'_> {
         match target.object.group() {
             "eks.amazonaws.com" => true,
             "elbv2.k8s.aws" => false,
-            _ => self.owner.is_auto_mode == Some(true),
+            _ => self.owner.is_auto_mode == Some(true) || class_of_auto_mode(target.service).is_some(),
         }
     }
 
@@ -216,7 +216,9 @@ impl Cluster<'_> {
 
     /// Whether the load balancer of a Service itself sends to pods, and not through their nodes.
     pub(in crate::cluster) fn passes_nodes_by(&self, service: Of<'_, Service>) -> bool {
-        let is_own = |(label, aws): (&Label, bool)| aws && label.key != ALB_TARGET_TYPE;
+        // That type is for the cloud's own controller, which only knows nodes.
+        let is_by_nodes = service.object.metadata.annotations.value(AWS_TYPE) == Some("nlb");
+        let is_own = |(label, aws): (&Label, bool)| aws && label.key != ALB_TARGET_TYPE && !is_by_nodes;
         service.has_balancer() && self.direct_by(service).is_some_and(is_own) || class_of_auto_mode(service).is_some()
     }
 

@@ -374,7 +374,7 @@ impl WorkloadRef<'_> {
     }
 
     /// Whether its name ends by saying so: `consumer-api` answers requests.
-    pub(in crate::cluster) fn is_only_a_worker(&self) -> bool {
+    pub(super) fn is_only_a_worker(&self) -> bool {
         self.object.name().rsplit(['-', '_']).next().is_some_and(|last| OF_WORKERS.contains(&last))
     }
 }

@@ -5,8 +5,8 @@ use foldhash::{HashMap, HashSet};
 use super::select::{Match, matches};
 use crate::cluster::{Cluster, Distance, Of, WorkloadRef, a_namespace, service};
 use crate::model::{
-    Body, Field, Label, Labels, Object, PortRef, Selector, Service, ServicePort, Spanned, Webhook, WebhookRule,
-    WorkloadKind,
+    Body, Field, Label, Labels, Object, Operator, PortRef, Selector, Service, ServicePort, Spanned, Webhook,
+    WebhookRule, WorkloadKind,
 };
 
 /// A label that each Namespace has. Source: kubernetes `pkg/apis/core/v1/defaults.go`, `SetDefaults_Namespace`.
@@ -67,6 +67,11 @@ impl Cluster<'_> {
         self.self_blocking(&self.spoken_of.others).filter(|it| !it.webhook.namespace.is_unknown())
     }
 
+    /// Whether Flux installs a chart, whose pods may be in any namespace.
+    pub fn has_helm_release(&self) -> bool {
+        self.objects().any(|object| object.kind.value == "HelmRelease")
+    }
+
     /// Whether no pod of a workload starts once all are gone, as it has to pass their webhook. A namespace that is only known
     /// later is taken for none that the webhook names.
     pub(in crate::cluster) fn blocks_itself(&self, workload: WorkloadRef<'_>) -> bool {
@@ -115,12 +120,8 @@ impl Cluster<'_> {
                         .flat_map(Selector::wanted)
                         .filter(is_own)
                         .min_by_key(|(key, _)| key.ends_with("component"));
-                    // Its pods may be in any namespace.
-                    let is_release = |it: &Object| it.kind.value == "HelmRelease";
-                    let has_neighbours = !others.is_empty()
-                        || self.objects().any(is_release)
-                        || namespace == "default" && !is_of_chart
-                        || names_namespaces(webhook);
+                    let has_neighbours =
+                        !others.is_empty() || namespace == "default" && !is_of_chart || names_namespaces(webhook);
                     SelfBlocking { webhook, workload, namespace, at_binding, has_neighbours, own_label, is_of_chart }
                 })
             })
@@ -224,9 +225,12 @@ fn names_namespaces(webhook: &Webhook) -> bool {
 
 /// Whether a webhook leaves out a namespace by its name, which may be the one that its chart is installed in.
 fn may_spare_release(webhook: &Webhook) -> bool {
+    const OF_OTHERS: &[&str] =
+        &["argocd", "cert-manager", "flux-", "ingress-", "istio-", "kube-", "monitoring", "openshift"];
     let expressions = webhook.namespace_selector.iter().flat_map(|selector| &selector.expressions);
-    let mut names = expressions.flat_map(|it| &it.values).filter_map(Field::known);
-    names.any(|name| !name.starts_with("kube-"))
+    let left_out = expressions.filter(|it| it.operator.known() == Some(&Operator::NotIn));
+    let mut names = left_out.flat_map(|it| &it.values).filter_map(Field::known);
+    names.any(|name| !OF_OTHERS.iter().any(|begin| name.starts_with(begin)))
 }
 
 /// Whether the API server asks about each pod that gets a node. A Binding does not have the labels of its pod.

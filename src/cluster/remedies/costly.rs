@@ -107,7 +107,7 @@ impl Cluster<'_> {
                     .texts_of(it)
                     .iter()
                     .flat_map(|(_, text)| text.lines())
-                    .any(|it| it.trim_start().starts_with("seal \""))
+                    .any(|it| it.trim_start().starts_with("seal \"") || it.contains("\"seal\":"))
         };
         self.containers(workload).any(is_server) && !self.containers(workload).any(unseals)
     }

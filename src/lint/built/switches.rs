@@ -28,14 +28,17 @@ impl Carrier<'_> {
                 ours.whole_text().is_some_and(|text| !text.contains(name)) && others.any(|file| has(file, name))
             })
         };
-        // A chart may guard what it depends on, by its name, and a library has definitions for any.
+        // A chart may guard what it depends on, by the name of that or of its pods, and a library has definitions for any.
         let (chart, _) = theirs.source.location().rsplit_once("templates/").unwrap_or_default();
         let is_of_library = [ours, theirs].iter().any(|file| is_called_a_partial(&file.source.path));
-        let names_pods = || {
-            let name = pods.and_then(|it| it.labels.value("app.kubernetes.io/name").or_else(|| it.labels.value("app")));
-            name.zip(theirs.whole_text()).is_none_or(|(name, text)| text.contains(name))
+        let is_in_reach = |path: &str| {
+            let folder = path.strip_prefix("charts/").and_then(|rest| rest.split('/').next());
+            let label =
+                pods.and_then(|it| it.labels.value("app.kubernetes.io/name").or_else(|| it.labels.value("app")));
+            let is_named = |name: &str| theirs.whole_text().is_none_or(|text| text.contains(name));
+            let is_of_dependency = folder.is_some() || self.is_packed(self.world.origin(workload));
+            !is_of_dependency || label.is_none_or(is_named) || folder.is_some_and(is_named)
         };
-        let is_in_reach = |path: &str| path != "Chart.yaml" && !path.starts_with("charts/") || names_pods();
         (ours.source.location().strip_prefix(chart).is_some_and(is_in_reach) || is_of_library)
             && !selector(theirs, budget.start).any(|line| asks_for_others(line) || is_of_another(line))
     }

@@ -164,10 +164,10 @@ fn is_drastic(setting: Node<'_>, path: &str, pods: Option<i64>) -> bool {
         _ => false,
     };
     let surge = if path.ends_with(".maxSurge") { Some(setting) } else { below(rolling, "maxSurge") };
-    let is_only_first = pods == Some(1) && surge.is_some_and(is_zero);
+    let stops_only_pod = pods == Some(1) && surge.is_some_and(is_zero);
     let partition = if path.ends_with(".partition") { Some(setting) } else { below(rolling, "partition") };
     is_all
-        || is_only_first
+        || stops_only_pod
         || partition.is_some_and(|it| it.value() != Value::Int(0))
         || below(setting, "type").is_some_and(|kind| kind.value() != Value::Str("RollingUpdate"))
 }
