@@ -57,6 +57,7 @@ use self::progress::{Progress, Stage};
 use self::read::{Texts, Unreadable};
 use self::withheld::Withheld;
 use self::written::Scripts;
+use crate::config::Settings;
 use crate::join::both;
 use crate::lint::{self, Fields, Project, Surroundings, Worlds};
 use crate::render::Format;
@@ -118,7 +119,7 @@ fn check(options: &Check) -> Result<Exit, Failure> {
     let locations: Vec<String> =
         if whole { found.inputs.iter().map(|input| input.location().into_owned()).collect() } else { Vec::new() };
     let baselines = Baselines::read(options, &settings, &|file| std::fs::read(file))?;
-    let (inputs, left_out) = std::mem::take(&mut found.inputs)
+    let (inputs, left_out): (Vec<_>, Vec<_>) = std::mem::take(&mut found.inputs)
         .into_iter()
         .partition(|input| settings.includes(&input.location()) || news.is_named(input, &settings));
     found.inputs = inputs;
@@ -150,17 +151,23 @@ fn check(options: &Check) -> Result<Exit, Failure> {
     let beyond = |path: &str| discover::look(&found.folders, &withheld, path);
     let calls = |folder: &str| withheld.calls(Path::new(folder));
     let repositories = beside::repositories(std::mem::take(&mut found.beside));
+    let surroundings = || Surroundings {
+        around: &beyond,
+        calls: &calls,
+        renderings: charts.renderings(),
+        asked: asked.as_ref(),
+        worked_on: &changed,
+        ends_soon: !edits,
+        ..Surroundings::default()
+    };
+    let try_with = |files: &[&lint::File], settings: &Settings| {
+        let join = read::join_for(files);
+        let worlds = Worlds::new(files.iter().copied(), surroundings(), join);
+        let project = Project::with(files.iter().copied(), Some(&worlds), join).beside(&repositories);
+        project.naming(Fields::Unnamed).reaching(reach).check(None, settings).diagnostics
+    };
     let lint = |mut files: Vec<lint::File>| {
         let join = read::join_for(&files);
-        let surroundings = || Surroundings {
-            around: &beyond,
-            calls: &calls,
-            renderings: charts.renderings(),
-            asked: asked.as_ref(),
-            worked_on: &changed,
-            ends_soon: !edits,
-            ..Surroundings::default()
-        };
         progress.begin(Stage::Building, 0);
         let worlds = Worlds::new(files.iter(), surroundings(), join);
         let listener = |step| progress.follow(step);
@@ -207,11 +214,7 @@ fn check(options: &Check) -> Result<Exit, Failure> {
         }
         if options.fix || options.diff {
             // This takes as long as the whole run, so that a report does without.
-            lint::try_fixes(&mut report, &mut files, &settings, fix::least(options), &|files, settings| {
-                let worlds = Worlds::new(files.iter().copied(), surroundings(), join);
-                let project = Project::with(files.iter().copied(), Some(&worlds), join).beside(&repositories);
-                project.naming(Fields::Unnamed).reaching(reach).check(None, settings).diagnostics
-            });
+            lint::try_fixes(&mut report, &mut files, &settings, fix::least(options), &try_with);
         }
         if !edits {
             // The process ends soon: to give back many objects one by one takes longer than to end it.
@@ -250,8 +253,10 @@ fn check(options: &Check) -> Result<Exit, Failure> {
             options,
             inputs: &again,
             unreadable: &found.unreadable,
+            left_out: &left_out,
             charts: &charts,
             lint: &lint,
+            audit: &|files| try_with(files, &settings.with_all_rules()),
             accept: &accept,
             threshold,
         };

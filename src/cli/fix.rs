@@ -2,6 +2,7 @@
 
 mod unseen;
 
+use std::cell::LazyCell;
 use std::collections::{BTreeMap, BTreeSet};
 use std::io::{self, Write};
 use std::path::Path;
@@ -21,7 +22,7 @@ use crate::fix::{self, FixedFile, Outcome};
 use crate::lint::File;
 use crate::repair::Applicability;
 use crate::report::{Diagnostic, Report};
-use crate::source::{Role, SourceId};
+use crate::source::{Role, SourceId, to_u32};
 use crate::words::count;
 
 /// What fixing needs to know of a run.
@@ -30,9 +31,13 @@ pub(super) struct Fixing<'r> {
     /// What was read, to be read once more with the fixes in it.
     pub(super) inputs: &'r [Input],
     pub(super) unreadable: &'r [Unreadable],
+    /// What the configuration leaves out. A fix may harm that, too.
+    pub(super) left_out: &'r [Input],
     /// The charts, which are rendered again when a fix changes them.
     pub(super) charts: &'r Rendered<'r>,
     pub(super) lint: &'r dyn Fn(Vec<File>) -> Report,
+    /// Asks all rules, and keeps nothing quiet.
+    pub(super) audit: &'r dyn Fn(&[&File]) -> Vec<Diagnostic>,
     /// Takes out what a baseline accepts.
     pub(super) accept: &'r dyn Fn(&mut Report),
     /// The lowest severity that makes the exit code 1.
@@ -62,7 +67,9 @@ impl Fixing<'_> {
             unseen.settle(&mut report, least);
             self.keep_to_what_was_asked_for(report, &mut left)
         };
-        let mut outcome = fix::in_rounds(sift(report), least, |texts| sift(self.lint_again(texts)));
+        let left_out = LazyCell::new(|| self.read_left_out());
+        let audit = |texts: &_| (self.audit)(&self.read_again(texts).iter().chain(&*left_out).collect::<Vec<_>>());
+        let mut outcome = fix::in_watched_rounds(sift(report), least, |texts| sift(self.lint_again(texts)), &audit);
         say_what_is_left(&left, least);
         for why in &unseen.in_the_way {
             terminal::tell(&format!("left out fixes: {why}"));
@@ -125,7 +132,7 @@ impl Fixing<'_> {
         }
     }
 
-    fn lint_again(&self, texts: &BTreeMap<SourceId, String>) -> Report {
+    fn read_again(&self, texts: &BTreeMap<SourceId, String>) -> Vec<File> {
         let mut inputs = self.inputs.to_vec();
         for (id, text) in texts {
             if let Some(input) = inputs.get_mut(id.0 as usize) {
@@ -137,7 +144,17 @@ impl Fixing<'_> {
         let texts = texts.iter().filter_map(text).collect();
         let (mut files, _) = read::read(inputs, Texts::Whole, &Progress::start(true));
         self.charts.renew(&mut files, texts);
-        let mut report = (self.lint)(files);
+        files
+    }
+
+    /// The files that are left out, numbered behind all others.
+    fn read_left_out(&self) -> Vec<File> {
+        let id = |index| SourceId(to_u32(self.inputs.len() + index));
+        read::read_numbered(self.left_out.to_vec(), id, Texts::Whole, &Progress::start(true)).0
+    }
+
+    fn lint_again(&self, texts: &BTreeMap<SourceId, String>) -> Report {
+        let mut report = (self.lint)(self.read_again(texts));
         read::note_unreadable(&mut report, self.unreadable);
         (self.accept)(&mut report);
         report

@@ -1,6 +1,6 @@
 //! Reading files, in parallel when there are many.
 
-use std::borrow::Cow;
+use std::borrow::{Borrow, Cow};
 use std::cell::Cell;
 use std::io::{self, Read};
 use std::path::Path;
@@ -207,9 +207,9 @@ pub(super) fn join(files: usize) -> Join<'static> {
 }
 
 /// How they are done for files of which one may be as long as many.
-pub(super) fn join_for(files: &[File]) -> Join<'static> {
-    let is_long = files.iter().any(|file| file.source().len() as usize >= LONG);
-    let has_many = || files.iter().flat_map(File::objects).nth(MANY_OBJECTS).is_some();
+pub(super) fn join_for(files: &[impl Borrow<File>]) -> Join<'static> {
+    let is_long = files.iter().any(|file| file.borrow().source().len() as usize >= LONG);
+    let has_many = || files.iter().flat_map(|file| file.borrow().objects()).nth(MANY_OBJECTS).is_some();
     if is_long || has_many() { &in_threads } else { join(files.len()) }
 }
 

@@ -16,6 +16,9 @@ use crate::source::{SourceId, Sources};
 /// The texts of the files that fixes change.
 pub(super) type Texts = BTreeMap<SourceId, String>;
 
+/// What all rules find in the files with some other texts: each with its own severity, and none kept quiet.
+pub(crate) type Tried<'t> = &'t dyn Fn(&Texts) -> Vec<Diagnostic>;
+
 /// What all rounds come to.
 pub struct Outcome {
     /// The files that change, in the order of their paths.
@@ -44,14 +47,27 @@ pub struct FixedFile {
 /// Why a fix is left out that is right for its own file.
 pub(super) const WOULD_HARM: &str = "it would bring an error elsewhere";
 
+/// Why one is left out that a finding only has because another rule does not run.
+const IS_REPLACED: &str = "a rule that is not selected knows more about the cause, and has no fix for it";
+
 /// How often fixes may make others possible.
 const ROUNDS: usize = 10;
 
 /// Applies all fixes that are at least so applicable until there are no more, but for those that bring an error. `lint`
 /// checks the same files again, with the given texts in place of their own.
 pub fn in_rounds(report: Report, least: Applicability, lint: impl FnMut(&Texts) -> Report) -> Outcome {
+    in_watched_rounds(report, least, lint, &|_| Vec::new())
+}
+
+/// The same where reports may not tell all: an error that is `tried` counts, too.
+pub(crate) fn in_watched_rounds(
+    report: Report,
+    least: Applicability,
+    lint: impl FnMut(&Texts) -> Report,
+    tried: Tried<'_>,
+) -> Outcome {
     let mut files: BTreeMap<SourceId, FixedFile> = BTreeMap::new();
-    let mut careful = Careful { least, lint, refused: BTreeSet::new() };
+    let mut careful = Careful { least, lint, tried, all: None, refused: BTreeMap::new() };
     let step = |report: &Report, texts: &Texts| {
         let (round, next) = careful.step(report, texts)?;
         let sources = Sources::from(&*report.sources);
@@ -104,15 +120,32 @@ fn with(texts: &Texts, round: &Round) -> Texts {
 type Name = (&'static str, String, SourceId);
 
 /// Applies only what brings no error.
-struct Careful<L> {
+struct Careful<'t, L> {
     least: Applicability,
     lint: L,
-    refused: BTreeSet<Name>,
+    tried: Tried<'t>,
+    /// What all rules find after the last round.
+    all: Option<Vec<Diagnostic>>,
+    /// The fixes that are left out, and why.
+    refused: BTreeMap<Name, &'static str>,
 }
 
-impl<L: FnMut(&Texts) -> Report> Careful<L> {
+/// What comes of some fixes.
+struct Attempt {
+    round: Round,
+    report: Report,
+    /// What all rules find then.
+    all: Vec<Diagnostic>,
+}
+
+impl<L: FnMut(&Texts) -> Report> Careful<'_, L> {
     /// The fixes that can be applied at once, and what is found afterwards. None where there is nothing left to fix.
     fn step(&mut self, report: &Report, texts: &Texts) -> Option<(Round, Report)> {
+        if self.chosen(report).is_empty() {
+            return None;
+        }
+        let all = self.all.take().unwrap_or_else(|| (self.tried)(texts));
+        self.refused.extend(replaced(&self.chosen(report), &all).into_iter().map(|name| (name, IS_REPLACED)));
         // How many of the fixes in their order are known to bring no error.
         let mut harmless = 0;
         let least = self.least;
@@ -121,27 +154,32 @@ impl<L: FnMut(&Texts) -> Report> Careful<L> {
             // What could not be read, or is refused as a whole, may have errors that are only seen then.
             let turn = chosen.iter().map(|diagnostic| Turn::of(diagnostic)).min()?;
             chosen.retain(|diagnostic| Turn::of(diagnostic) == turn);
-            let harms = |round: &Round, next: &Report| {
-                let after = next.diagnostics.iter().filter(|it| turn.answers_for(it, least));
-                brings_error(&report.diagnostics, after, &round.fixed)
+            let harms = |next: &Attempt| {
+                let fixes = next.report.diagnostics.iter();
+                let fixes: BTreeMap<_, _> =
+                    fixes.filter_map(|it| Some((place(it), it.finding.fix.as_ref()?.applicability))).collect();
+                let counts =
+                    |error: &&Diagnostic| turn.answers_for(error.rule, fixes.get(&place(error)).copied(), least);
+                brings_error(&report.diagnostics, next.report.diagnostics.iter().filter(counts), &next.round.fixed)
+                    || brings_error(&all, next.all.iter().filter(counts), &next.round.fixed)
             };
-            let (round, next) = self.attempt(report, texts, &chosen)?;
-            if !harms(&round, &next) {
-                return Some((round, next));
+            let next = self.attempt(report, texts, &chosen)?;
+            if !harms(&next) {
+                self.all = Some(next.all);
+                return Some((next.round, next.report));
             }
             // The first so many bring one, and one less do not.
             let mut harmful = chosen.len();
             while harmless + 1 < harmful {
                 let middle = usize::midpoint(harmless, harmful);
-                let attempt = self.attempt(report, texts, chosen.get(..middle).unwrap_or_default());
-                if attempt.is_some_and(|(round, next)| harms(&round, &next)) {
+                if self.attempt(report, texts, chosen.get(..middle).unwrap_or_default()).is_some_and(|it| harms(&it)) {
                     harmful = middle;
                 } else {
                     harmless = middle;
                 }
             }
             let culprit = chosen.get(harmful.checked_sub(1)?).and_then(|diagnostic| name(diagnostic))?;
-            if !self.refused.insert(culprit) {
+            if self.refused.insert(culprit, WOULD_HARM).is_some() {
                 return None;
             }
         }
@@ -151,24 +189,24 @@ impl<L: FnMut(&Texts) -> Report> Careful<L> {
     fn chosen<'r>(&self, report: &'r Report) -> Vec<&'r Diagnostic> {
         let is_wanted = |diagnostic: &&Diagnostic| {
             let fix = diagnostic.finding.fix.as_ref().filter(|fix| fix.applicability >= self.least);
-            fix.is_some() && name(diagnostic).is_some_and(|name| !self.refused.contains(&name))
+            fix.is_some() && name(diagnostic).is_some_and(|name| !self.refused.contains_key(&name))
         };
         report.diagnostics.iter().filter(is_wanted).collect()
     }
 
     /// What comes of some fixes, if anything does.
-    fn attempt(&mut self, report: &Report, texts: &Texts, chosen: &[&Diagnostic]) -> Option<(Round, Report)> {
+    fn attempt(&mut self, report: &Report, texts: &Texts, chosen: &[&Diagnostic]) -> Option<Attempt> {
         let round = round_of(&Sources::from(&*report.sources), chosen.iter().copied(), self.least);
         let after = with(texts, &round);
-        (after != *texts).then(|| (self.lint)(&after)).map(|next| (round, next))
+        (after != *texts).then(|| Attempt { round, report: (self.lint)(&after), all: (self.tried)(&after) })
     }
 
     /// Says of what is left why it is.
     fn leave_out(&self, report: &mut Report) {
         for diagnostic in &mut report.diagnostics {
-            if name(diagnostic).is_some_and(|name| self.refused.contains(&name)) {
+            if let Some(why) = name(diagnostic).and_then(|name| self.refused.get(&name)) {
                 diagnostic.finding.fix = None;
-                diagnostic.finding.by_hand = Some(WOULD_HARM);
+                diagnostic.finding.by_hand = Some(why);
             }
         }
     }
@@ -179,8 +217,19 @@ fn name(diagnostic: &Diagnostic) -> Option<Name> {
     Some((diagnostic.rule.id, fix.title.clone(), fix.edits.first()?.span.source))
 }
 
+/// The fixes of findings that are not among `all`, where one without a repair speaks for them.
+fn replaced(chosen: &[&Diagnostic], all: &[Diagnostic]) -> Vec<Name> {
+    let found: BTreeSet<Place<'_>> = all.iter().map(place).collect();
+    let by_hand = all.iter().filter(|it| it.finding.repair.is_none() && it.object.is_some());
+    let spoken_for: BTreeSet<_> =
+        by_hand.flat_map(|it| it.rule.replaces.iter().map(move |rule| (*rule, it.object.as_ref()))).collect();
+    let is_replaced =
+        |it: &&&Diagnostic| spoken_for.contains(&(it.rule.id, it.object.as_ref())) && !found.contains(&place(it));
+    chosen.iter().filter(is_replaced).filter_map(|it| name(it)).collect()
+}
+
 /// Rules about what an object does to others, to data or to its own pods as soon as it is accepted.
-pub(super) const WORSE_THAN_REFUSAL: &[&str] = &[
+const WORSE_THAN_REFUSAL: &[&str] = &[
     "competing-autoscalers",
     "pdb-blocks-eviction",
     "pdb-overlap",
@@ -211,14 +260,15 @@ impl Turn {
         }
     }
 
-    /// Whether an error that comes up speaks against such a fix. That of a form or a spelling may go in the next round.
-    fn answers_for(self, error: &Diagnostic, least: Applicability) -> bool {
-        let goes = |least| error.finding.fix.as_ref().is_some_and(|fix| fix.applicability >= least);
-        let is_news = error.rule.group != Group::Input || error.rule.id == "kustomization-refused";
+    /// Whether an error of a rule that comes up speaks against such a fix. That of a form or a spelling may go in the next
+    /// round, by a `fix` of its own.
+    fn answers_for(self, rule: &Rule, fix: Option<Applicability>, least: Applicability) -> bool {
+        let goes = |least| fix >= Some(least);
+        let is_news = rule.group != Group::Input || rule.id == "kustomization-refused";
         match self {
-            Self::Form => WORSE_THAN_REFUSAL.contains(&error.rule.id) && !goes(least),
+            Self::Form => WORSE_THAN_REFUSAL.contains(&rule.id) && !goes(least),
             Self::Required => is_news && !goes(Applicability::Safe),
-            Self::Spelling => (is_news || error.rule.id == "object-rejected") && !goes(Applicability::Safe),
+            Self::Spelling => (is_news || rule.id == "object-rejected") && !goes(Applicability::Safe),
             Self::Rest => true,
         }
     }

@@ -4,21 +4,15 @@
 use std::collections::BTreeMap;
 
 use super::apply::{Taken, round_of};
-use super::rounds::{Texts, WORSE_THAN_REFUSAL, WOULD_HARM, brings_error, reveals};
+use super::rounds::{Tried, WOULD_HARM, brings_error, reveals};
 use crate::repair::Applicability;
 use crate::report::Diagnostic;
-use crate::rule::Rule;
-use crate::rules::RULES;
 use crate::source::Sources;
-
-/// What all rules find in the files with some other texts.
-pub(crate) type Tried<'t> = &'t dyn Fn(&Texts) -> Vec<Diagnostic>;
 
 /// Whether a finding has a fix that lets a hook run, which may then take too long.
 pub(crate) fn wakes_a_hook(diagnostic: &Diagnostic) -> bool {
-    const OF_HOOKS: &[&str] =
-        &["prestop-sh-c-split", "prestop-shell-syntax-without-shell", "prestop-unexpanded-variable"];
-    diagnostic.finding.fix.is_some() && OF_HOOKS.contains(&diagnostic.rule.id)
+    const RULES: &[&str] = &["prestop-sh-c-split", "prestop-shell-syntax-without-shell", "prestop-unexpanded-variable"];
+    diagnostic.finding.fix.is_some() && RULES.contains(&diagnostic.rule.id)
 }
 
 /// Whether a fix may bring an error: not one that is safe wherever it is made, nor one without which nobody can tell.
@@ -28,29 +22,17 @@ pub(crate) fn needs_trial(diagnostic: &Diagnostic) -> bool {
         && !reveals(diagnostic.rule)
 }
 
-/// Whether a fix needs no trial only as long as certain rules run after it, and one of them does not: those about what is
-/// worse than a refusal where it mends one, and else all the usual ones.
-pub(crate) fn is_unwatched(diagnostic: &Diagnostic, runs: impl Fn(&Rule) -> bool) -> bool {
-    let watches = |rule: &&Rule| {
-        if reveals(diagnostic.rule) { WORSE_THAN_REFUSAL.contains(&rule.id) } else { rule.enabled }
-    };
-    diagnostic.finding.fix.is_some() && !needs_trial(diagnostic) && !RULES.iter().filter(watches).all(runs)
-}
-
-/// Takes back the fixes of findings that bring an error. Others are known to be there, too, but are kept quiet. Those that
-/// are `unwatched`, by their numbers, are tried, too.
+/// Takes back the fixes of findings that bring an error. Others are known to be there, too, but are kept quiet.
 pub(crate) fn withdraw(
     sources: &Sources<'_>,
     diagnostics: &mut [Diagnostic],
     silenced: &[Diagnostic],
-    unwatched: &[usize],
     tried: Tried<'_>,
 ) {
     let known = diagnostics.iter().chain(silenced).collect();
     let mut trial = Trial { sources, known, before: None, tried, harmful: Vec::new() };
     let doubtful = diagnostics.iter().enumerate().filter(|(_, diagnostic)| needs_trial(diagnostic));
-    let unwatched = unwatched.iter().filter_map(|&index| Some((index, diagnostics.get(index)?)));
-    for together in apart(doubtful.collect()).into_iter().chain(apart(unwatched.collect())) {
+    for together in apart(doubtful.collect()) {
         trial.sift(&together);
     }
     for index in trial.harmful {
@@ -111,10 +93,7 @@ impl Trial<'_> {
         if round.texts.is_empty() {
             return false;
         }
-        let mut after = (self.tried)(&round.texts);
-        if fixes.iter().all(|(_, diagnostic)| reveals(diagnostic.rule)) {
-            after.retain(|diagnostic| WORSE_THAN_REFUSAL.contains(&diagnostic.rule.id));
-        }
+        let after = (self.tried)(&round.texts);
         if !brings_error(self.known.iter().copied(), &after, &round.fixed) {
             return false;
         }

@@ -1,6 +1,5 @@
 //! Which fixes are not made, because they would bring an error: all rules are asked, whichever somebody wants to hear.
 
-use std::cell::LazyCell;
 use std::collections::BTreeMap;
 
 use super::{File, Project, read};
@@ -23,16 +22,9 @@ pub(crate) fn try_fixes(
     least: Applicability,
     check: Check<'_>,
 ) {
-    let is_unwatched = |diagnostic: &Diagnostic| {
-        let source = report.sources.get(diagnostic.finding.span.source.0 as usize);
-        let config = LazyCell::new(|| settings.of(source.map_or("", Source::location)));
-        fix::is_unwatched(diagnostic, |rule| config.selects(rule))
-    };
-    let unwatched: Vec<usize> =
-        (0..).zip(&report.diagnostics).filter(|(_, it)| is_unwatched(it)).map(|(index, _)| index).collect();
     let is_doubtful =
         |it: &Diagnostic| fix::needs_trial(it) && (least == Applicability::Unsafe || fix::wakes_a_hook(it));
-    if unwatched.is_empty() && !report.diagnostics.iter().any(is_doubtful) {
+    if !report.diagnostics.iter().any(is_doubtful) {
         return;
     }
     let exchange = |report: &mut Report, files: &mut [File]| {
@@ -49,7 +41,7 @@ pub(crate) fn try_fixes(
         check(&files, &settings)
     };
     let sources = Sources::new(files.iter().map(|file| (file.id, &file.source)));
-    fix::withdraw(&sources, &mut report.diagnostics, &report.silenced, &unwatched, &tried);
+    fix::withdraw(&sources, &mut report.diagnostics, &report.silenced, &tried);
     exchange(report, files);
 }
 

@@ -690,33 +690,6 @@ fn a_diff_changes_nothing_and_can_be_applied() {
 }
 
 #[test]
-fn no_refusal_is_mended_into_a_blocked_drain_whichever_rules_are_selected() {
-    for (kept, is_mended) in [(1, true), (2, false)] {
-        let shop = format!(
-            "apiVersion: apps/v1\nkind: Deployment\nmetadata: {{name: shop}}\nspec:\n  replicas: '2'\n  selector: {{matchLabels: {{app: shop}}}}\n  \
-             template: {{metadata: {{labels: {{app: shop}}}}, spec: {{containers: [{{name: shop, image: 'shop.net/shop:1'}}]}}}}\n---\n\
-             apiVersion: policy/v1\nkind: PodDisruptionBudget\nmetadata: {{name: shop}}\n\
-             spec: {{minAvailable: {kept}, selector: {{matchLabels: {{app: shop}}}}}}\n"
-        );
-        let diff = run(&project(&[("shop.yaml", &shop)]), &["--diff", "--select", "wrong-type"]).1;
-        assert_eq!(diff.contains("+  replicas: 2"), is_mended, "{diff}");
-    }
-}
-
-#[test]
-fn no_safe_fix_makes_a_refused_object_whichever_rules_are_selected() {
-    for (deadline, is_moved) in [(600, true), (60, false)] {
-        let shop = format!(
-            "apiVersion: apps/v1\nkind: Deployment\nmetadata: {{name: shop}}\nspec:\n  progressDeadlineSeconds: {deadline}\n  \
-             strategy: {{type: RollingUpdate, minReadySeconds: 60}}\n  selector: {{matchLabels: {{app: shop}}}}\n  \
-             template: {{metadata: {{labels: {{app: shop}}}}, spec: {{containers: [{{name: shop, image: 'shop.net/shop:1'}}]}}}}\n"
-        );
-        let diff = run(&project(&[("shop.yaml", &shop)]), &["--diff", "--select", "strategy-misplaced"]).1;
-        assert_eq!(diff.contains("+  minReadySeconds: 60"), is_moved, "{diff}");
-    }
-}
-
-#[test]
 fn a_hook_is_mended_with_its_grace_period_whichever_rules_are_selected() {
     for (seconds, needs_more) in [(10, false), (60, true)] {
         let hook = format!("shop:1, lifecycle: {{preStop: {{exec: {{command: [sh, -c, sleep, '{seconds}']}}}}}}");

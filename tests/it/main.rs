@@ -25,6 +25,7 @@ mod ended;
 mod fixes;
 mod fixtures;
 mod formats;
+mod guard;
 mod harm;
 mod hazards;
 mod hook;

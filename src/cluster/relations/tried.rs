@@ -89,16 +89,14 @@ impl Cluster<'_> {
     }
 
     /// Whether a workload without replicas is meant to have none: most of its project has none, it is the half of a blue-green
-    /// pair without clients, others answer in its place, or it is for a site that stands by, or for trials.
+    /// pair without clients, others answer in its place, or it is for a site that stands by.
     pub fn is_parked_on_purpose(&self, workload: WorkloadRef<'_>) -> bool {
-        let folder = self.purposes.folder(workload.object.span);
-        let mut words = folder.split(['/', '-', '_']);
+        let mut words = self.purposes.folder(workload.object.span).split(['/', '-', '_']);
         self.owner.care.parks_most
             || self.has_running_peer(workload)
             || matches!(workload.object.name().rsplit('-').next(), Some("canary" | "legacy" | "maintenance" | "old"))
             || workload.colour().is_some() && self.exposure_of(workload).is_none()
             || words.any(|word| ["dr", "failover", "passive", "standby"].contains(&word))
-            || matches!(folder.rsplit('/').next(), Some("dev" | "staging"))
     }
 
     /// Whether clients are to come to a workload through what nobody has yet: the certificate of `ACCOUNT`.

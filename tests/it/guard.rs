@@ -1,0 +1,81 @@
+//! A fix that harms is left out, whatever a run is told to report.
+
+use crate::cli::{lameduck, outcome, project, run};
+
+/// A Deployment with some lines in its `spec`, and in that of its pods.
+fn shop(spec: &str, pod: &str) -> String {
+    format!(
+        "apiVersion: apps/v1\nkind: Deployment\nmetadata: {{name: shop, namespace: prod}}\nspec:\n  {spec}\n  \
+         selector: {{matchLabels: {{app: shop}}}}\n  template:\n    metadata: {{labels: {{app: shop}}}}\n    \
+         spec: {{{pod}containers: [{{name: shop, image: 'shop.net/shop:1'}}]}}\n---\n\
+         apiVersion: v1\nkind: Service\nmetadata: {{name: shop, namespace: prod}}\n\
+         spec: {{selector: {{app: shop}}, ports: [{{port: 80}}]}}\n"
+    )
+}
+
+fn budget(name: &str, app: &str, amount: &str) -> String {
+    format!(
+        "apiVersion: policy/v1\nkind: PodDisruptionBudget\nmetadata: {{name: {name}, namespace: prod}}\n\
+         spec:\n  {amount}\n  selector: {{matchLabels: {{app: {app}}}}}\n"
+    )
+}
+
+#[test]
+fn no_refusal_is_mended_into_a_blocked_drain_that_nobody_would_hear_of() {
+    for (settings, comment, folder, args) in [
+        ("", "", "", &["--select", "wrong-type"][..]),
+        ("severity: {pdb-blocks-eviction: warning}", "", "", &[]),
+        ("overrides: [{paths: [policy], ignore: [all]}]", "", "", &[]),
+        ("exclude: [policy]", "", "", &[]),
+        ("", "# lameduck: ignore-file[pdb-blocks-eviction] on purpose\n", "", &[]),
+        ("", "", "app", &[]),
+    ] {
+        for (kept, is_mended) in [(1, true), (2, false)] {
+            let project = project(&[
+                ("lameduck.yaml", settings),
+                ("app/shop.yaml", &shop("replicas: '2'", "")),
+                ("policy/shop.yaml", &format!("{comment}{}", budget("shop", "shop", &format!("minAvailable: {kept}")))),
+            ]);
+            let (_, diff, said) = outcome(lameduck(&project.path().join(folder), args).arg("--diff").output().unwrap());
+            assert_eq!(diff.contains("+  replicas: 2"), is_mended, "{settings}{comment}{folder}{args:?}: {diff}{said}");
+        }
+    }
+}
+
+#[test]
+fn the_only_selected_rule_brings_no_error_of_another() {
+    for (rule, fine, harmful) in [
+        (
+            "strategy-misplaced",
+            "strategy: {type: RollingUpdate, minReadySeconds: 60}",
+            "strategy: {type: RollingUpdate, minReadySeconds: 60}\n  progressDeadlineSeconds: 60",
+        ),
+        ("misspelled-field", "stratgy: {rollingUpdate: {maxSurge: 2}}", "stratgy: {type: Recreate}"),
+    ] {
+        for (spec, is_fixed) in [(fine, true), (harmful, false)] {
+            let project = project(&[("shop.yaml", &shop(&format!("replicas: 3\n  {spec}"), ""))]);
+            let diff = run(&project, &["--diff", "--unsafe-fixes", "--select", rule]).1;
+            assert_eq!(!diff.is_empty(), is_fixed, "{spec}: {diff}");
+        }
+    }
+}
+
+#[test]
+fn of_two_fixes_that_harm_together_one_is_made() {
+    let budgets = [("one", "shpo"), ("two", "Shop")].map(|(name, app)| budget(name, app, "maxUnavailable: 1"));
+    let project =
+        project(&[("shop.yaml", &shop("replicas: 3", "")), ("one.yaml", &budgets[0]), ("two.yaml", &budgets[1])]);
+    let diff = run(&project, &["--diff", "--unsafe-fixes", "--select", "pdb-selects-nothing"]).1;
+    assert_eq!(diff.matches("+  selector").count(), 1, "{diff}");
+}
+
+#[test]
+fn no_rule_fixes_what_an_ignored_one_leaves_to_a_person() {
+    let migrates = "initContainers: [{name: migrate, image: 'shop.net/shop:1'}], ";
+    for (pod, is_fixed) in [("", true), (migrates, false)] {
+        let spec = "replicas: 3\n  strategy: {rollingUpdate: {maxSurge: 0, maxUnavailable: 100%}}";
+        let project = project(&[("shop.yaml", &shop(spec, pod))]);
+        let diff = run(&project, &["--diff", "--unsafe-fixes", "--ignore", "rollout-drops-all-pods"]).1;
+        assert_eq!(diff.contains("+  strategy"), is_fixed, "{diff}");
+    }
+}
