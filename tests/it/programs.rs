@@ -116,8 +116,12 @@ fn the_image_that_helm_create_left_stands_for_the_only_one() {
 #[test]
 fn set_image_drops_a_field_that_the_server_would_refuse() {
     let web = WEB.replace("replicas:", "MinReadySeconds: 5\n  replicas:");
-    for (path, severity) in [("k8s/web.yaml", "warning"), ("k8s/${NAME}.yaml", "warning"), ("jobs/$NAME.yaml", "error")]
-    {
+    for (path, severity) in [
+        ("k8s/web.yaml", "warning"),
+        ("k8s/${NAME}.yaml", "warning"),
+        ("jobs/$NAME.yaml", "error"),
+        ("k8s/$SITE/jobs/$NAME.yaml", "error"),
+    ] {
         let script = format!("kubectl set image -f {path} tide=$IMAGE --local -o yaml | kubectl apply -f -\n");
         let found = first_finding("misspelled-field", &[("k8s/web.yaml", &web), ("ship.sh", &script)]);
         assert_eq!(found["severity"], severity, "{path}");

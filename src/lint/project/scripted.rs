@@ -75,7 +75,11 @@ fn mind_set_image(diagnostic: &mut Diagnostic, repositories: &Repositories, file
         return;
     };
     let leads_here = |path: &str| match path.split_once('$') {
-        Some((start, _)) if start.contains('/') => source.within_project().starts_with(start.trim_start_matches("./")),
+        Some((start, rest)) if start.contains('/') => {
+            let own = source.within_project();
+            let mut written = rest.split('/').skip(1).filter(|part| !part.contains('$'));
+            own.starts_with(start.trim_start_matches("./")) && written.all(|part| own.split('/').any(|it| it == part))
+        }
         _ => may_mean(path, source),
     };
     let prints_it = |line: &str| {
