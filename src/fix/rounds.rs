@@ -141,11 +141,12 @@ struct Attempt {
 impl<L: FnMut(&Texts) -> Report> Careful<'_, L> {
     /// The fixes that can be applied at once, and what is found afterwards. None where there is nothing left to fix.
     fn step(&mut self, report: &Report, texts: &Texts) -> Option<(Round, Report)> {
-        if self.chosen(report).is_empty() {
+        let offered = self.chosen(report);
+        if offered.is_empty() {
             return None;
         }
         let all = self.all.take().unwrap_or_else(|| (self.tried)(texts));
-        self.refused.extend(replaced(&self.chosen(report), &all).into_iter().map(|name| (name, IS_REPLACED)));
+        self.refused.extend(replaced(&offered, &all).into_iter().map(|name| (name, IS_REPLACED)));
         // How many of the fixes in their order are known to bring no error.
         let mut harmless = 0;
         let least = self.least;

@@ -25,8 +25,8 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
             ("operator", "NotIn".into()),
             ("values", Value::words([namespace])),
         ]);
-        let is_shared = found.has_neighbours || cluster.has_helm_release();
-        let repair = (webhook.namespace_selector.is_none() && !is_shared && !found.is_of_chart).then(|| {
+        let is_shared = || found.has_neighbours || cluster.has_helm_release();
+        let repair = (webhook.namespace_selector.is_none() && !found.is_of_chart && !is_shared()).then(|| {
             Repair::risky("leave out its own namespace").set(
                 webhook.place.span,
                 &["namespaceSelector", "matchExpressions"],

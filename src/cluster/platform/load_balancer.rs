@@ -200,7 +200,8 @@ impl Cluster<'_> {
         let policy = service.external_traffic_policy.set().filter(|policy| policy.value == "Local")?;
         let annotations = &service.object.metadata.annotations;
         let announced = annotations.entries.iter().any(|label| begins(&ANNOUNCERS, &label.key));
-        if !service.has_balancer() || announced || self.direct_by(service).is_some() || self.passes_nodes_by(service) {
+        let is_direct = || self.direct_by(service).is_some() || class_of_auto_mode(service).is_some();
+        if !service.has_balancer() || announced || is_direct() {
             return None;
         }
         let written = CHECKS.iter().find_map(|row| {

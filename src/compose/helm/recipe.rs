@@ -3,7 +3,6 @@
 use super::keys::first;
 use crate::policy::Version;
 use crate::source::SourceId;
-use crate::yaml::Value;
 
 /// Whether a path is that of a chart's recipe.
 pub fn is_recipe(path: &str) -> bool {
@@ -33,11 +32,9 @@ pub fn is_published(recipe: &str) -> bool {
 pub(crate) fn depends_on(recipe: &str, name: &str) -> bool {
     let Some(parsed) = first(SourceId(0), recipe) else { return false };
     let all = parsed.trees.first().and_then(|tree| tree.root().get("dependencies"));
-    let mut said = all.iter().flat_map(|all| all.value.items()).flat_map(|it| [it.get("name"), it.get("repository")]);
-    said.any(|it| {
-        let Some(Value::Str(text)) = it.map(|it| it.value.value()) else { return false };
-        text.trim_end_matches('/').rsplit('/').next() == Some(name)
-    })
+    let items = all.iter().flat_map(|all| all.value.items());
+    let mut said = items.flat_map(|it| [it.str_at(&["name"]), it.str_at(&["repository"])]).flatten();
+    said.any(|text| text.trim_end_matches('/').rsplit('/').next() == Some(name))
 }
 
 /// Where `>=1.25.0-0 <1.31`, `^1.25`, `1.25 - 1.30` and the like begin.

@@ -157,18 +157,16 @@ fn amounts(setting: Node<'_>, belongs: &str) -> Option<[Option<Amount>; 2]> {
 /// Whether a setting would, where it belongs, stop all pods at once, or leave some as they are.
 fn is_drastic(setting: Node<'_>, path: &str, pods: Option<i64>) -> bool {
     let rolling = below(setting, "rollingUpdate").unwrap_or(setting);
-    let amount = if path.ends_with(".maxUnavailable") { Some(setting) } else { below(rolling, "maxUnavailable") };
-    let is_all = match amount.map(Node::value) {
+    let field = |name: &str| if path.rsplit('.').next() == Some(name) { Some(setting) } else { below(rolling, name) };
+    let is_all = match field("maxUnavailable").map(Node::value) {
         Some(Value::Str(share)) => share == "100%",
         Some(Value::Int(number)) => pods.is_some_and(|pods| number >= pods),
         _ => false,
     };
-    let surge = if path.ends_with(".maxSurge") { Some(setting) } else { below(rolling, "maxSurge") };
-    let stops_only_pod = pods == Some(1) && surge.is_some_and(is_zero);
-    let partition = if path.ends_with(".partition") { Some(setting) } else { below(rolling, "partition") };
+    let stops_only_pod = pods == Some(1) && field("maxSurge").is_some_and(is_zero);
     is_all
         || stops_only_pod
-        || partition.is_some_and(|it| it.value() != Value::Int(0))
+        || field("partition").is_some_and(|it| it.value() != Value::Int(0))
         || below(setting, "type").is_some_and(|kind| kind.value() != Value::Str("RollingUpdate"))
 }
 

@@ -236,18 +236,18 @@ impl Member<'_> {
     /// The command without which a new pod is no member, given the texts of its variables and files.
     pub(super) fn admits(&self, texts: &[(Span, &str)]) -> Option<&'static str> {
         let System { admits, admits_with, admits_unless, .. } = self.system;
-        let is_set = |begin: &String| self.has_setting_with(begin);
         let is_spared = admits_unless.iter().any(|it| texts.iter().any(|(_, text)| has_setting(text, it)));
-        admits.as_deref().filter(|_| !is_spared && (admits_with.is_empty() || admits_with.iter().any(is_set)))
+        admits.as_deref().filter(|_| !is_spared && (admits_with.is_empty() || self.is_set_up_to_admit()))
     }
 
-    fn has_setting_with(&self, begin: &str) -> bool {
-        self.settings.iter().any(|word| word.starts_with(begin))
+    /// Whether it has one of the settings by which its system admits members by a command.
+    fn is_set_up_to_admit(&self) -> bool {
+        self.system.admits_with.iter().any(|begin| self.settings.iter().any(|word| word.starts_with(begin)))
     }
 
     /// Whether it may refuse another list of members once it has data.
     pub(super) fn keeps_list(&self) -> bool {
-        self.system.keeps_list && !self.system.admits_with.iter().any(|begin| self.has_setting_with(begin))
+        self.system.keeps_list && !self.is_set_up_to_admit()
     }
 
     /// Whether Kafka's list of voters is written out, and shorter than some pods are many: the others are only brokers.
