@@ -33,6 +33,7 @@ mod postgres;
 pub(super) mod process;
 pub(super) mod refusal;
 pub(super) mod rejected;
+pub(super) mod repositories;
 pub(super) mod rescalers;
 pub(super) mod run_time;
 pub(super) mod runtime;

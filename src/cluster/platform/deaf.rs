@@ -4,10 +4,10 @@ use std::sync::LazyLock;
 
 use serde::Deserialize;
 
-use super::beside::Repository;
 use super::data::rows;
 use super::own_image::start;
 use super::process::{Started, shorten};
+use super::repositories::Repository;
 use crate::cluster::{Cluster, ContainerRef, Image};
 use crate::hook::{Pid1, without_version};
 

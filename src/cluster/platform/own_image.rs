@@ -4,8 +4,9 @@ use std::collections::BTreeSet;
 use std::path::Path;
 use std::sync::Arc;
 
-use super::beside::{Repository, is_called_after, is_dockerfile, is_foreign, is_java_build, is_private};
+use super::beside::{is_called_after, is_dockerfile, is_foreign, is_java_build, is_private};
 use super::process::BARE;
+use super::repositories::Repository;
 use super::shells::has_dash;
 use crate::cluster::{Cluster, ContainerRef, Image, Purpose};
 use crate::hook::{self, Call, Dockerfile};

@@ -8,11 +8,12 @@ use std::sync::Arc;
 
 use serde_json::Value as Json;
 
-use super::beside::Repository;
 use super::data::{HADOOP_COMMANDS, PACKAGE_MANAGERS, holds, version};
 use super::process::Process;
+use super::repositories::Repository;
 use crate::cluster::{Cluster, ContainerRef};
 use crate::hook::Pid1;
+use crate::source::up_from;
 
 /// What package managers do that ends by itself.
 const CHORES: &[&str] =
@@ -98,9 +99,8 @@ impl Cluster<'_> {
 
     /// The packages that a file is in, from the inside.
     fn packages_around(&self, repository: &Repository, file: &str) -> impl Iterator<Item = Package> {
-        let folders = file.rmatch_indices('/').filter_map(|(at, _)| file.get(..=at)).chain([""]);
-        folders.filter_map(move |folder| {
-            let read = |name: &str| self.read(repository, &format!("{folder}{name}"));
+        up_from(file).skip(1).filter_map(move |folder| {
+            let read = |name: &str| self.read(repository, format!("{folder}/{name}").trim_start_matches('/'));
             let json = serde_json::from_str(&read("package.json")?).ok()?;
             Some(Package { json, has_yarn_path: read(".yarnrc.yml").is_some_and(|it| it.contains("yarnPath")) })
         })
