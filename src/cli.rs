@@ -57,7 +57,6 @@ use self::progress::{Progress, Stage};
 use self::read::{Texts, Unreadable};
 use self::withheld::Withheld;
 use self::written::Scripts;
-use crate::config::Settings;
 use crate::join::both;
 use crate::lint::{self, Fields, Project, Surroundings, Worlds};
 use crate::render::Format;
@@ -160,11 +159,11 @@ fn check(options: &Check) -> Result<Exit, Failure> {
         ends_soon: !edits,
         ..Surroundings::default()
     };
-    let try_with = |files: &[&lint::File], settings: &Settings| {
+    let audit = |files: &[&lint::File]| {
         let join = read::join_for(files);
         let worlds = Worlds::new(files.iter().copied(), surroundings(), join);
         let project = Project::with(files.iter().copied(), Some(&worlds), join).beside(&repositories);
-        project.naming(Fields::Unnamed).reaching(reach).check(None, settings).diagnostics
+        project.naming(Fields::Unnamed).reaching(reach).check(None, &settings.with_all_rules()).diagnostics
     };
     let lint = |mut files: Vec<lint::File>| {
         let join = read::join_for(&files);
@@ -212,10 +211,6 @@ fn check(options: &Check) -> Result<Exit, Failure> {
         if shows_fixes {
             crate::fix::prepare_with(&mut report, join);
         }
-        if options.fix || options.diff {
-            // This takes as long as the whole run, so that a report does without.
-            lint::try_fixes(&mut report, &mut files, &settings, fix::least(options), &try_with);
-        }
         if !edits {
             // The process ends soon: to give back many objects one by one takes longer than to end it.
             std::mem::forget(files);
@@ -256,7 +251,7 @@ fn check(options: &Check) -> Result<Exit, Failure> {
             left_out: &left_out,
             charts: &charts,
             lint: &lint,
-            audit: &|files| try_with(files, &settings.with_all_rules()),
+            audit: &audit,
             accept: &accept,
             threshold,
         };

@@ -15,17 +15,13 @@ mod place;
 mod proof;
 mod rounds;
 #[cfg(feature = "cli")]
-mod trial;
-
 pub use crate::repair::{Change, Repair, Target, Value};
 pub use apply::{Round, round};
 pub(crate) use rounds::reveals;
 pub use rounds::{FixedFile, Outcome, in_rounds};
 #[cfg(feature = "cli")]
-pub(crate) use rounds::{in_watched_rounds, repeat};
+pub(crate) use rounds::{Found, in_watched_rounds, repeat};
 #[cfg(feature = "cli")]
-pub(crate) use trial::{needs_trial, wakes_a_hook, withdraw};
-
 use std::borrow::Cow;
 use std::ops::Range;
 

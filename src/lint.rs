@@ -25,7 +25,7 @@ pub use project::reach::Reach;
 pub use project::weigh::is_about_loss;
 pub use project::{Checked, Fields, Listener, Project, Step, check, check_with, report};
 #[cfg(feature = "cli")]
-pub(crate) use trial::{Fragile, idle_selectors, mixed_services, read_rendering, try_fixes};
+pub(crate) use trial::{Fragile, idle_selectors, mixed_services, read_rendering};
 pub use worlds::Worlds;
 pub use worlds::around::{Around, Beyond, Call, Calls, Surroundings, nowhere};
 

@@ -18,7 +18,7 @@ use super::progress::Progress;
 use super::read::{Texts, Unreadable};
 use super::{output, read, terminal};
 use crate::finding::Severity;
-use crate::fix::{self, FixedFile, Outcome};
+use crate::fix::{self, FixedFile, Found, Outcome};
 use crate::lint::File;
 use crate::repair::Applicability;
 use crate::report::{Diagnostic, Report};
@@ -53,7 +53,7 @@ pub(super) enum Done {
 }
 
 /// How applicable a fix has to be at least.
-pub(super) fn least(options: &Check) -> Applicability {
+fn least(options: &Check) -> Applicability {
     if options.unsafe_fixes { Applicability::Unsafe } else { Applicability::Safe }
 }
 
@@ -68,8 +68,12 @@ impl Fixing<'_> {
             self.keep_to_what_was_asked_for(report, &mut left)
         };
         let left_out = LazyCell::new(|| self.read_left_out());
-        let audit = |texts: &_| (self.audit)(&self.read_again(texts).iter().chain(&*left_out).collect::<Vec<_>>());
-        let mut outcome = fix::in_watched_rounds(sift(report), least, |texts| sift(self.lint_again(texts)), &audit);
+        let audit = |files: &[File]| (self.audit)(&files.iter().chain(&*left_out).collect::<Vec<_>>());
+        let at_first = || audit(&self.read_again(&BTreeMap::new()));
+        let mut outcome = fix::in_watched_rounds(sift(report), &at_first, least, |texts| {
+            let files = self.read_again(texts);
+            Found { all: audit(&files), report: sift(self.lint_again(files)) }
+        });
         say_what_is_left(&left, least);
         for why in &unseen.in_the_way {
             terminal::tell(&format!("left out fixes: {why}"));
@@ -92,7 +96,7 @@ impl Fixing<'_> {
                 "a file that was fixed counts as in use: what was an info there for its age may weigh more now",
             );
             let texts = outcome.files.iter().map(|file| (file.source, file.after.clone())).collect();
-            let before = std::mem::replace(&mut outcome.report, self.lint_again(&texts));
+            let before = std::mem::replace(&mut outcome.report, self.lint_again(self.read_again(&texts)));
             unseen.settle(&mut outcome.report, least);
             leave_out_again(&mut outcome.report, &before);
         }
@@ -153,8 +157,8 @@ impl Fixing<'_> {
         read::read_numbered(self.left_out.to_vec(), id, Texts::Whole, &Progress::start(true)).0
     }
 
-    fn lint_again(&self, texts: &BTreeMap<SourceId, String>) -> Report {
-        let mut report = (self.lint)(self.read_again(texts));
+    fn lint_again(&self, files: Vec<File>) -> Report {
+        let mut report = (self.lint)(files);
         read::note_unreadable(&mut report, self.unreadable);
         (self.accept)(&mut report);
         report

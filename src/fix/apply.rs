@@ -61,12 +61,12 @@ pub(super) fn round_of<'r>(
 
 /// Where edits begin and end. None of them meet, so that the last one before a place ends last.
 #[derive(Default)]
-pub(super) struct Taken(BTreeMap<(SourceId, u32), u32>);
+struct Taken(BTreeMap<(SourceId, u32), u32>);
 
 impl Taken {
     /// Takes the places of some edits, unless one of them meets another one. Which of two insertions at one place comes
     /// first is for a later round.
-    pub(super) fn take(&mut self, edits: &[Edit]) -> bool {
+    fn take(&mut self, edits: &[Edit]) -> bool {
         let meets = |edit: &Edit| {
             let Span { source, start, end } = edit.span;
             self.0.range((source, 0)..=(source, end)).next_back().is_some_and(|(_, &last)| last >= start)

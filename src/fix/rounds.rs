@@ -16,8 +16,12 @@ use crate::source::{SourceId, Sources};
 /// The texts of the files that fixes change.
 pub(super) type Texts = BTreeMap<SourceId, String>;
 
-/// What all rules find in the files with some other texts: each with its own severity, and none kept quiet.
-pub(crate) type Tried<'t> = &'t dyn Fn(&Texts) -> Vec<Diagnostic>;
+/// What is found in the files with some other texts.
+pub(crate) struct Found {
+    pub(crate) report: Report,
+    /// What all rules find: each with its own severity, and none kept quiet.
+    pub(crate) all: Vec<Diagnostic>,
+}
 
 /// What all rounds come to.
 pub struct Outcome {
@@ -45,7 +49,7 @@ pub struct FixedFile {
 }
 
 /// Why a fix is left out that is right for its own file.
-pub(super) const WOULD_HARM: &str = "it would bring an error elsewhere";
+const WOULD_HARM: &str = "it would bring an error elsewhere";
 
 /// Why one is left out that a finding only has because another rule does not run.
 const IS_REPLACED: &str = "a rule that is not selected knows more about the cause, and has no fix for it";
@@ -55,19 +59,19 @@ const ROUNDS: usize = 10;
 
 /// Applies all fixes that are at least so applicable until there are no more, but for those that bring an error. `lint`
 /// checks the same files again, with the given texts in place of their own.
-pub fn in_rounds(report: Report, least: Applicability, lint: impl FnMut(&Texts) -> Report) -> Outcome {
-    in_watched_rounds(report, least, lint, &|_| Vec::new())
+pub fn in_rounds(report: Report, least: Applicability, mut lint: impl FnMut(&Texts) -> Report) -> Outcome {
+    in_watched_rounds(report, &Vec::new, least, |texts| Found { report: lint(texts), all: Vec::new() })
 }
 
-/// The same where reports may not tell all: an error that is `tried` counts, too.
+/// The same where reports may not tell all. `at_first` is what all rules find without any fix.
 pub(crate) fn in_watched_rounds(
     report: Report,
+    at_first: &dyn Fn() -> Vec<Diagnostic>,
     least: Applicability,
-    lint: impl FnMut(&Texts) -> Report,
-    tried: Tried<'_>,
+    look: impl FnMut(&Texts) -> Found,
 ) -> Outcome {
     let mut files: BTreeMap<SourceId, FixedFile> = BTreeMap::new();
-    let mut careful = Careful { least, lint, tried, all: None, refused: BTreeMap::new() };
+    let mut careful = Careful { least, look, at_first, all: None, refused: BTreeMap::new() };
     let step = |report: &Report, texts: &Texts| {
         let (round, next) = careful.step(report, texts)?;
         let sources = Sources::from(&*report.sources);
@@ -117,73 +121,84 @@ fn with(texts: &Texts, round: &Round) -> Texts {
 }
 
 /// What tells a fix from others, also after others have moved it.
-type Name = (&'static str, String, SourceId);
+type Name = (&'static str, String, SourceId, Option<ObjectName>);
 
 /// Applies only what brings no error.
 struct Careful<'t, L> {
     least: Applicability,
-    lint: L,
-    tried: Tried<'t>,
+    look: L,
+    at_first: &'t dyn Fn() -> Vec<Diagnostic>,
     /// What all rules find after the last round.
     all: Option<Vec<Diagnostic>>,
     /// The fixes that are left out, and why.
     refused: BTreeMap<Name, &'static str>,
 }
 
-/// What comes of some fixes.
-struct Attempt {
-    round: Round,
-    report: Report,
-    /// What all rules find then.
-    all: Vec<Diagnostic>,
+/// What a round begins with.
+struct Start<'r> {
+    report: &'r Report,
+    all: &'r [Diagnostic],
+    texts: &'r Texts,
 }
 
-impl<L: FnMut(&Texts) -> Report> Careful<'_, L> {
+impl Start<'_> {
+    fn is_harmed(&self, round: &Round, next: &Found, turn: Turn, least: Applicability) -> bool {
+        let fixes = next.report.diagnostics.iter();
+        let fixes: BTreeMap<_, _> =
+            fixes.filter_map(|it| Some((place(it), it.finding.fix.as_ref()?.applicability))).collect();
+        let counts = |error: &&Diagnostic| turn.answers_for(error.rule, fixes.get(&place(error)).copied(), least);
+        brings_error(&self.report.diagnostics, next.report.diagnostics.iter().filter(counts), &round.fixed)
+            || brings_error(self.all, next.all.iter().filter(counts), &round.fixed)
+    }
+}
+
+impl<L: FnMut(&Texts) -> Found> Careful<'_, L> {
     /// The fixes that can be applied at once, and what is found afterwards. None where there is nothing left to fix.
     fn step(&mut self, report: &Report, texts: &Texts) -> Option<(Round, Report)> {
         let offered = self.chosen(report);
         if offered.is_empty() {
             return None;
         }
-        let all = self.all.take().unwrap_or_else(|| (self.tried)(texts));
+        let all = self.all.take().unwrap_or_else(self.at_first);
         self.refused.extend(replaced(&offered, &all).into_iter().map(|name| (name, IS_REPLACED)));
-        // How many of the fixes in their order are known to bring no error.
-        let mut harmless = 0;
-        let least = self.least;
         loop {
             let mut chosen = self.chosen(report);
             // What could not be read, or is refused as a whole, may have errors that are only seen then.
             let turn = chosen.iter().map(|diagnostic| Turn::of(diagnostic)).min()?;
             chosen.retain(|diagnostic| Turn::of(diagnostic) == turn);
-            let harms = |next: &Attempt| {
-                let fixes = next.report.diagnostics.iter();
-                let fixes: BTreeMap<_, _> =
-                    fixes.filter_map(|it| Some((place(it), it.finding.fix.as_ref()?.applicability))).collect();
-                let counts =
-                    |error: &&Diagnostic| turn.answers_for(error.rule, fixes.get(&place(error)).copied(), least);
-                brings_error(&report.diagnostics, next.report.diagnostics.iter().filter(counts), &next.round.fixed)
-                    || brings_error(&all, next.all.iter().filter(counts), &next.round.fixed)
-            };
-            let next = self.attempt(report, texts, &chosen)?;
-            if !harms(&next) {
+            let refused = self.refused.len();
+            if let Some((round, next)) = self.sift(&Start { report, all: &all, texts }, &chosen, turn) {
                 self.all = Some(next.all);
-                return Some((next.round, next.report));
+                return Some((round, next.report));
             }
-            // The first so many bring one, and one less do not.
-            let mut harmful = chosen.len();
-            while harmless + 1 < harmful {
-                let middle = usize::midpoint(harmless, harmful);
-                if self.attempt(report, texts, chosen.get(..middle).unwrap_or_default()).is_some_and(|it| harms(&it)) {
-                    harmful = middle;
-                } else {
-                    harmless = middle;
-                }
-            }
-            let culprit = chosen.get(harmful.checked_sub(1)?).and_then(|diagnostic| name(diagnostic))?;
-            if self.refused.insert(culprit, WOULD_HARM).is_some() {
+            if self.refused.len() == refused {
                 return None;
             }
         }
+    }
+
+    /// Takes as many of some fixes as bring no error together, in their order. Where some do, each half is tried by itself.
+    fn sift(&mut self, start: &Start<'_>, fixes: &[&Diagnostic], turn: Turn) -> Option<(Round, Found)> {
+        let sources = Sources::from(&*start.report.sources);
+        let (mut taken, mut best, mut waiting) = (Vec::new(), None, vec![fixes]);
+        while let Some(some) = waiting.pop() {
+            let round = round_of(&sources, taken.iter().chain(some).copied(), self.least);
+            let after = with(start.texts, &round);
+            if after == *start.texts {
+                continue;
+            }
+            let next = (self.look)(&after);
+            if !start.is_harmed(&round, &next, turn, self.least) {
+                taken.extend(some);
+                best = Some((round, next));
+            } else if let [culprit] = some {
+                self.refused.extend(name(culprit).map(|name| (name, WOULD_HARM)));
+            } else {
+                let (first, second) = some.split_at(some.len() / 2);
+                waiting.extend([second, first]);
+            }
+        }
+        best
     }
 
     /// The findings that have a fix to apply.
@@ -193,13 +208,6 @@ impl<L: FnMut(&Texts) -> Report> Careful<'_, L> {
             fix.is_some() && name(diagnostic).is_some_and(|name| !self.refused.contains_key(&name))
         };
         report.diagnostics.iter().filter(is_wanted).collect()
-    }
-
-    /// What comes of some fixes, if anything does.
-    fn attempt(&mut self, report: &Report, texts: &Texts, chosen: &[&Diagnostic]) -> Option<Attempt> {
-        let round = round_of(&Sources::from(&*report.sources), chosen.iter().copied(), self.least);
-        let after = with(texts, &round);
-        (after != *texts).then(|| Attempt { round, report: (self.lint)(&after), all: (self.tried)(&after) })
     }
 
     /// Says of what is left why it is.
@@ -215,7 +223,7 @@ impl<L: FnMut(&Texts) -> Report> Careful<'_, L> {
 
 fn name(diagnostic: &Diagnostic) -> Option<Name> {
     let fix = diagnostic.finding.fix.as_ref()?;
-    Some((diagnostic.rule.id, fix.title.clone(), fix.edits.first()?.span.source))
+    Some((diagnostic.rule.id, fix.title.clone(), fix.edits.first()?.span.source, diagnostic.object.clone()))
 }
 
 /// The fixes of findings that are not among `all`, where one without a repair speaks for them.
@@ -281,7 +289,7 @@ pub(crate) fn reveals(rule: &Rule) -> bool {
 }
 
 /// Whether there is an error that was not there before, and that no fixed finding stood for.
-pub(super) fn brings_error<'r>(
+fn brings_error<'r>(
     before: impl IntoIterator<Item = &'r Diagnostic>,
     after: impl IntoIterator<Item = &'r Diagnostic>,
     fixed: &[&Rule],

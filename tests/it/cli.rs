@@ -61,7 +61,7 @@ pub(crate) fn run(folder: &TempDir, args: &[&str]) -> (i32, String, String) {
     outcome(lameduck(folder.path(), args).output().unwrap())
 }
 
-fn run_with_stdin(folder: &TempDir, args: &[&str], text: &str) -> (i32, String, String) {
+pub(crate) fn run_with_stdin(folder: &TempDir, args: &[&str], text: &str) -> (i32, String, String) {
     let mut command = lameduck(folder.path(), args);
     let mut child = command.stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().unwrap();
     // Who refuses the arguments may end before there is anything to read.

@@ -1,6 +1,6 @@
 //! A fix that harms is left out, whatever a run is told to report.
 
-use crate::cli::{lameduck, outcome, project, run};
+use crate::cli::{lameduck, outcome, project, run, run_with_stdin};
 
 /// A Deployment with some lines in its `spec`, and in that of its pods.
 fn shop(spec: &str, pod: &str) -> String {
@@ -77,5 +77,39 @@ fn no_rule_fixes_what_an_ignored_one_leaves_to_a_person() {
         let project = project(&[("shop.yaml", &shop(spec, pod))]);
         let diff = run(&project, &["--diff", "--unsafe-fixes", "--ignore", "rollout-drops-all-pods"]).1;
         assert_eq!(diff.contains("+  strategy"), is_fixed, "{diff}");
+    }
+}
+
+#[test]
+fn a_hook_minds_the_files_that_it_was_not_given() {
+    for (kept, is_mended) in [(1, true), (2, false)] {
+        let project = project(&[
+            ("app/shop.yaml", &shop("replicas: '2'", "")),
+            ("policy/shop.yaml", &budget("shop", "shop", &format!("minAvailable: {kept}"))),
+        ]);
+        lameduck(project.path(), &["--fix", "app/shop.yaml"]).env("PRE_COMMIT", "1").output().unwrap();
+        let text = std::fs::read_to_string(project.path().join("app/shop.yaml")).unwrap();
+        assert_eq!(text.contains("replicas: 2"), is_mended, "{text}");
+    }
+}
+
+#[test]
+fn a_harmful_fix_keeps_back_no_other_of_its_file() {
+    let shops = ["shop", "till"].map(|name| shop("replicas: '2'", "").replace("shop", name)).join("---\n");
+    let project = project(&[("shops.yaml", &shops), ("budget.yaml", &budget("shop", "shop", "minAvailable: 2"))]);
+    run(&project, &["--fix", "--select", "wrong-type"]);
+    let text = std::fs::read_to_string(project.path().join("shops.yaml")).unwrap();
+    assert_eq!(
+        text,
+        shops.replace("'2'\n  selector: {matchLabels: {app: till", "2\n  selector: {matchLabels: {app: till")
+    );
+}
+
+#[test]
+fn a_text_that_is_not_saved_yet_gets_no_hook_that_the_cluster_refuses() {
+    for (version, has_sleep) in [("1.33", true), ("1.28", false)] {
+        let project = project(&[("infra/eks.tf", &format!("cluster_version = \"{version}\"\n"))]);
+        let fixed = run_with_stdin(&project, &["--fix", "--stdin-filename", "shop.yaml"], &shop("replicas: 3", "")).1;
+        assert_eq!(fixed.contains("{sleep: "), has_sleep, "{version}: {fixed}");
     }
 }

@@ -115,7 +115,7 @@ impl<'s> Unseen<'s> {
 }
 
 fn place_of(file: &Path) -> Option<(PathBuf, Vec<String>)> {
-    let top = file.parent().filter(|_| file.is_file()).and_then(context_of)?;
+    let top = file.parent().filter(|_| file.is_absolute()).and_then(context_of)?;
     let above = file.ancestors().take_while(|folder| folder.starts_with(&top));
     let charts = above.filter(|folder| folder.join(CHART).is_file());
     let named = charts.flat_map(|folder| folder.ancestors().take(1 + usize::from(is_version(&name_of(folder)))));
