@@ -41,6 +41,8 @@ pub(super) struct Owner {
     pub(super) gpu_slicer: Option<String>,
     /// Whether Karpenter makes nodes with GPUs for it.
     pub(super) has_gpu_pool: bool,
+    /// Whether all NodePools of Karpenter have a deadline for drains, if there are any.
+    pub(super) drains_end: Option<bool>,
     /// The file with a policy that makes budgets in the cluster.
     pub(super) budget_maker: Option<String>,
     /// The same for one that gives pods a hook.

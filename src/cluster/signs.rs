@@ -23,6 +23,8 @@ pub(crate) enum Sign {
     SlicedGpus,
     /// Karpenter makes nodes with GPUs.
     GpuPool,
+    /// Karpenter makes nodes, and whether it ends each drain of them in time.
+    NodePools(bool),
     /// A chart tells Argo CD to apply on the server.
     SyncOnServer,
     /// A policy makes budgets.
@@ -55,6 +57,7 @@ impl Sign {
         let signs = [
             slices_gpus(text).then_some(Self::SlicedGpus),
             (has(|kind| kind == "NodePool") && text.contains(".com/gpu")).then_some(Self::GpuPool),
+            has(|kind| kind == "NodePool").then(|| Self::NodePools(have_deadlines(objects, text))),
             (source.within_project().contains("values") && syncs_on_server(text)).then_some(Self::SyncOnServer),
             (has(|kind| kind.ends_with("Policy")) && makes_budgets(text)).then_some(Self::BudgetMaker),
             adds_hooks(objects, text).then_some(Self::HookMaker),
@@ -82,6 +85,7 @@ impl Cluster<'_> {
             _ if Purpose::of(source) >= Purpose::Aside => {}
             Sign::BudgetMaker => owner.budget_maker = first(owner.budget_maker.take()),
             _ if Purpose::of(source) == Purpose::Lesson => {}
+            Sign::NodePools(end) => owner.drains_end = Some(*end && owner.drains_end.unwrap_or(true)),
             Sign::HookMaker => owner.hook_maker = first(owner.hook_maker.take()),
             Sign::NetworkPolicy => owner.has_network_policies = true,
             Sign::OldCluster => owner.with_old_cluster.push(source.top().to_owned()),
@@ -94,6 +98,15 @@ impl Cluster<'_> {
             Sign::Stranger(stranger) => owner.heard_of.push(Arc::clone(stranger)),
         }
     }
+}
+
+/// Whether each NodePool says when the pods of a node that is drained are deleted, whatever holds them.
+/// Source: <https://karpenter.sh/docs/concepts/disruption/#terminationgraceperiod>
+fn have_deadlines(objects: &[Object], text: &str) -> bool {
+    objects.iter().filter(|it| it.kind.as_str() == "NodePool").all(|pool| {
+        let own = text.get(pool.span.start as usize..pool.span.end as usize).unwrap_or("");
+        values_of("terminationGracePeriod", own).any(|time| time.starts_with(|it: char| it.is_ascii_digit()))
+    })
 }
 
 /// Whether a policy of Kyverno, Gatekeeper or Kubernetes itself writes a preStop hook into what it admits.

@@ -9,12 +9,15 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         if replicas == Some(0) {
             continue;
         }
-        let finding = Finding::at(
-            veto.annotation.place(),
-            format!("{} never gives up a node that a pod of {} is on", veto.by, workload.title()),
-        )
-        .label("holds its node")
-        .about(workload.subject());
+        let (by, title, ends) = (veto.by, workload.title(), cluster.is_overruled_in_time(&veto));
+        let message = if ends {
+            format!(
+                "{by} never consolidates a node that a pod of {title} is on, and replaces it only at the deadline of its NodePool"
+            )
+        } else {
+            format!("{by} never gives up a node that a pod of {title} is on")
+        };
+        let finding = Finding::at(veto.annotation.place(), message).label("holds its node").about(workload.subject());
         let budget = cluster.budgets_of(workload).next().filter(|_| replicas.is_some_and(|replicas| replicas >= 2));
         let numbers = budget.and_then(|budget| cluster.budget_at_minimum(budget));
         let blocks = numbers.as_ref().is_some_and(|numbers| numbers.allowed == 0);
@@ -43,7 +46,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
                     let key = veto.annotation.key.as_str();
                     Some(Repair::risky(format!("remove `{key}`")).remove(annotations, &[key]))
                 }))
-                .severity(Severity::Warning),
+                .severity(if ends { Severity::Info } else { Severity::Warning }),
             None if cluster.may_run_twice(workload).obstacle().is_some() => {
                 finding.help("remove the annotation, if its pod may stop and start again on another node")
             }

@@ -901,3 +901,18 @@ fn no_template_gets_a_command_that_one_of_its_images_lacks() {
         assert_eq!(diff(project.path(), "missing-prestop-delay").contains("sleep"), is_fixed, "{image}");
     }
 }
+
+#[test]
+fn a_template_without_a_strategy_is_told_to_get_one() {
+    let Some((chart, write)) = begin_chart("") else { return };
+    write("templates/web.yaml", &web_with("").replace("containerPort: 80", "containerPort: 80, hostPort: 80"));
+    advises(&chart, "hostport-blocks-surge", "the template needs a `strategy` for that");
+}
+
+#[test]
+fn a_hook_in_the_values_is_merged_with_those_of_other_files() {
+    let Some((chart, write)) = begin_chart("") else { return };
+    write("templates/web.yaml", &web_with("lifecycle: {{- toYaml .Values.lifecycle | nindent 10 }}"));
+    write("values.yaml", "lifecycle: {preStop: {tcpSocket: {port: 80}}}\n");
+    advises(&chart, "prestop-tcp-socket", "a later one with a command needs `sleep: null`");
+}

@@ -110,6 +110,11 @@ impl Cluster<'_> {
             .then(|| format!("its volumes on the node may hold that as well, until `{LOCAL_VOLUMES}` names them"))
     }
 
+    /// Whether such an annotation only keeps a node from being consolidated: one that has drifted or expired goes in the end.
+    pub(crate) fn is_overruled_in_time(&self, veto: &Veto<'_>) -> bool {
+        veto.annotation.key.as_str() == DO_NOT_DISRUPT && self.owner.drains_end == Some(true)
+    }
+
     /// The annotation by which each pod of a replicated workload keeps its node from being drained. Karpenter's may
     /// also be a duration, which ends.
     pub fn drain_veto<'c>(&'c self, workload: WorkloadRef<'c>) -> Option<Veto<'c>> {

@@ -105,7 +105,7 @@ impl Carrier<'_> {
             "quorum-even-replicas" if template.contains("until ") && help.contains("members first") => {
                 help.replacen("members first", "members first, unless the template makes that from the number", 1)
             }
-            "antiaffinity-blocks-surge" if help.starts_with("set `max") && !template.contains(" strategy:") => {
+            _ if rule.ends_with("-blocks-surge") && help.starts_with("set `max") && !template.contains("trategy:") => {
                 noted(&help, "the template needs a `strategy` for that")
             }
             "missing-readiness-probe" => match switch {

@@ -98,7 +98,9 @@ fn trigger(fields: &Fields<'_, '_>) -> Trigger {
     ];
     let kind = fields.text("type");
     let setting = settings.into_iter().find(|(scaler, ..)| kind.known().is_some_and(|kind| kind == scaler));
-    let ignores_work = setting.and_then(|(_, key, so)| {
+    // By the rate of new messages, none in the queue count anyway.
+    let is_by_rate = metadata.as_ref().is_some_and(|it| it.text("mode").known().is_some_and(|it| it.ends_with("Rate")));
+    let ignores_work = setting.filter(|_| !is_by_rate).and_then(|(_, key, so)| {
         let is_so = |at: &At<'_>| match at.node.value() {
             Value::Str(text) => text.eq_ignore_ascii_case(so),
             value => so.parse().is_ok_and(|so| value == Value::Bool(so)),
