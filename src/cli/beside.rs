@@ -90,9 +90,9 @@ fn old_clusters(files: Vec<PathBuf>) -> impl Fn(&str) -> Option<TooOld> {
     // The walk leaves out hidden files.
     let in_pipelines =
         |top: &Path| called::pipelines_in(top).find_map(|pipeline| versions::validated_for(&read(&pipeline)?));
-    let in_hooks = |top: &Path| too_old(&read(&top.join(".pre-commit-config.yaml"))?);
-    let checked = move |top: &Path| in_hooks(top).or_else(|| in_pipelines(top));
-    let (promised_in, checked_in) = (once_a_path(promised), once_a_path(checked));
+    let in_hooks = |folder: &Path| too_old(&read(&folder.join(".pre-commit-config.yaml"))?);
+    let promised_in = once_a_path(move |folder| promised(folder).or_else(|| in_hooks(folder)));
+    let checked_in = once_a_path(in_pipelines);
     let promised_above = once_a_path(move |folder| {
         let top = context_of(folder)?;
         folder.ancestors().take_while(|it| it.starts_with(&top)).find_map(&promised_in).or_else(|| checked_in(&top))

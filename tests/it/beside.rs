@@ -1130,6 +1130,20 @@ fn a_cluster_that_a_script_or_eksctl_makes_gets_a_hook_that_it_knows() {
 }
 
 #[test]
+fn the_hooks_of_a_folder_tell_the_version_for_that_folder() {
+    let web = deployment("          image: registry.tide.net/tide:1");
+    for (folder, hook) in [("tide", "{exec:"), ("other", "{sleep:")] {
+        let hooks = format!("{folder}/.pre-commit-config.yaml");
+        let files = [
+            ("tide/web.yaml", &*web),
+            ("tide/service.yaml", SERVICE),
+            (&hooks, "args: [--kubernetes-version=1.28.15]\n"),
+        ];
+        assert!(first_finding("missing-prestop-delay", &files)["help"].as_str().unwrap().contains(hook), "{folder}");
+    }
+}
+
+#[test]
 fn a_proxy_waits_by_itself_with_generated_settings_too() {
     let web = deployment(
         "          image: registry.tide.net/tide:1\n          volumeMounts: [{name: site, mountPath: /etc/site}]\n      volumes: [{name: site, configMap: {name: site}}]",

@@ -64,9 +64,10 @@ impl Cluster<'_> {
         })
     }
 
-    /// Whether Argo CD is told to ignore a workload's number of replicas, and writes it all the same with each sync.
+    /// Whether each application is told to ignore a workload's number of replicas, and one writes it all the same with each sync.
     pub fn ignores_in_vain(&self, workload: WorkloadRef<'_>) -> bool {
-        self.is_synced(workload, |sync| !sync.respects && self.ignores_replicas(sync, workload))
+        self.is_synced(workload, |sync| !sync.respects)
+            && self.syncs_of(workload).iter().all(|sync| self.ignores_replicas(sync, workload))
     }
 
     /// Whether it is told to ignore the number of other objects alone, which may be a slip.
