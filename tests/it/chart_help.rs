@@ -916,3 +916,21 @@ fn a_hook_in_the_values_is_merged_with_those_of_other_files() {
     write("values.yaml", "lifecycle: {preStop: {tcpSocket: {port: 80}}}\n");
     advises(&chart, "prestop-tcp-socket", "a later one with a command needs `sleep: null`");
 }
+
+#[test]
+fn no_budget_is_added_to_manifests_that_a_chart_of_budgets_guards() {
+    for (app, is_built, is_fixed) in [("web", false, false), ("web", true, false), ("till", false, true)] {
+        let Some((project, write)) = begin_chart("charts/guards") else { return };
+        write(
+            "charts/guards/templates/budget.yaml",
+            &BUDGET_OF_WEB
+                .replace("app: web", &format!("app: {app}"))
+                .replace("name: web", "name: '{{ .Release.Name }}'"),
+        );
+        write("k8s/web.yaml", WEB);
+        if is_built {
+            write("k8s/kustomization.yaml", "resources: [web.yaml]\n");
+        }
+        assert_eq!(!diff(project.path(), "missing-pdb").is_empty(), is_fixed, "{app}, {is_built}");
+    }
+}

@@ -937,3 +937,11 @@ fn a_path_with_backslashes_is_said_to_be_for_windows() {
     );
     assert!(report.contains("unless it is built on Windows"), "{report}");
 }
+
+#[test]
+fn the_template_that_is_named_is_one_for_the_cluster() {
+    let folder =
+        project(&[("config/mail.yml", "<% if mail %>\nhost: a\n<% end %>\n"), ("kubernetes/web.tmpl", DEPLOYMENT)]);
+    let (_, out, _) = run(&folder, &[]);
+    assert!(out.contains("2 templates, such as kubernetes/web.tmpl"), "{out}");
+}

@@ -5,6 +5,7 @@ use crate::cluster::Cluster;
 use crate::finding::Finding;
 use crate::lint::worlds::world::World;
 use crate::lint::{File, Project};
+use crate::rule::Rule;
 use crate::source::SourceId;
 
 impl Project<'_> {
@@ -36,10 +37,8 @@ impl Project<'_> {
         } else if let Some(File { source, .. }) = loose() {
             finding.help = finding.help.take().map(|help| format!("{help}; not where `{}` is applied", source.path));
             finding.repair = None;
-        } else if let Some(chart) = alike.iter().find_map(|it| self.chart_of_budgets(it, built, subject, &releases(it)))
-        {
-            finding.help = finding.help.take().map(|help| format!("{help}; not where `{chart}` is installed"));
-            finding.repair = None;
+        } else if let Some(chart) = alike.iter().find_map(|it| self.chart_of_budgets(built, subject, &releases(it))) {
+            leave_to(chart, finding);
         } else if let Some(other) = finding.repair.as_ref().and_then(|_| selected_too()) {
             let name = other.name();
             finding.help = finding.help.take().map(|help| format!("{help}; leave out those of `{name}` by a label"));
@@ -48,10 +47,24 @@ impl Project<'_> {
         true
     }
 
+    /// Fits the help of such a finding about pods that are applied as they are written.
+    pub(in crate::lint) fn mind_charts_of_budgets(&self, rule: &Rule, finding: &mut Finding) {
+        let asks = rule.id == "missing-pdb";
+        if let Some(chart) = asks.then(|| self.chart_of_budgets(&self.cluster, finding.subject, &[])).flatten() {
+            leave_to(chart, finding);
+        }
+    }
+
     /// Who builds a kustomization that leaves out a file which nobody else applies, and the file's path.
     fn unapplied(&self, id: SourceId) -> Option<(&'static str, &str)> {
         let (who, source) = (self.worlds?.is_kept_from(id)?, &self.file(id)?.source);
         let is_by_hand = self.repositories.as_ref().is_some_and(|(all, _)| all.is_applied(source.location()));
         (!is_by_hand).then_some((who, &source.path))
     }
+}
+
+/// No pod with two budgets is evicted.
+fn leave_to(chart: &str, finding: &mut Finding) {
+    finding.help = finding.help.take().map(|help| format!("{help}; not where `{chart}` is installed"));
+    finding.repair = None;
 }

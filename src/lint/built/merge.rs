@@ -8,7 +8,7 @@ use super::variants::{self, LEAVE, agreed, differs_in_numbers, is_one};
 use super::{ASK_FOR_BUDGET, nulls};
 use crate::cluster::{OTHER_IMAGE, are_namesakes, is_for_users};
 use crate::compose::kustomize::OTHER_WORKLOADS;
-use crate::finding::Label;
+use crate::finding::{Label, Severity};
 use crate::lint::Project;
 use crate::lint::worlds::Worlds;
 use crate::lint::worlds::world::World;
@@ -45,7 +45,7 @@ impl Project<'_> {
         put_production_first(diagnostics);
         let mut merged: Vec<Diagnostic> = Vec::with_capacity(diagnostics.len());
         let mut in_others: BTreeMap<usize, Vec<(String, String)>> = BTreeMap::new();
-        let mut alike_at: BTreeMap<usize, BTreeSet<String>> = BTreeMap::new();
+        let mut alike_at: BTreeMap<usize, BTreeSet<(String, Severity)>> = BTreeMap::new();
         for mut diagnostic in diagnostics.drain(..) {
             let is_here = |other: &Diagnostic| {
                 (other.finding.span, other.rule.id) == (diagnostic.finding.span, diagnostic.rule.id)
@@ -94,7 +94,8 @@ impl Project<'_> {
                 other.finding.related.extend(evidence.filter(|_| others.len() <= NAMED));
             }
             if other.object != diagnostic.object && other.built.as_ref().is_some_and(|built| !built.is_chart) {
-                alike_at.entry(place).or_default().extend(diagnostic.object.take().map(|object| object.name));
+                let object = diagnostic.object.take().map(|object| (object.name, diagnostic.severity));
+                alike_at.entry(place).or_default().extend(object);
             }
             if let (Some(built), Some(more)) = (&mut other.built, diagnostic.built) {
                 built.roots.extend(more.roots);
@@ -261,8 +262,10 @@ fn advised_alike(diagnostics: &[Diagnostic]) -> Vec<usize> {
 }
 
 /// Says of which other objects a finding holds, too, whose line is in a patch for all of them.
-fn name_others(diagnostic: &mut Diagnostic, names: &BTreeSet<String>) {
-    let others = names.iter().filter(|name| diagnostic.object.as_ref().is_none_or(|own| own.name != **name));
+fn name_others(diagnostic: &mut Diagnostic, all: &BTreeSet<(String, Severity)>) {
+    // Where it weighs less, its words do not hold.
+    let names = all.iter().filter(|(_, severity)| *severity == diagnostic.severity).map(|(name, _)| name);
+    let others = names.filter(|name| diagnostic.object.as_ref().is_none_or(|own| own.name != **name));
     let named: Vec<String> = others.map(|name| format!("`{name}`")).collect();
     if !named.is_empty() {
         diagnostic.finding.message.push_str(&format!("; likewise {}", list(&named)));

@@ -61,18 +61,11 @@ impl Project<'_> {
         }
     }
 
-    /// A chart without pods that has a budget for a workload of another one, whose releases have some names.
-    pub(super) fn chart_of_budgets(
-        &self,
-        world: &World,
-        built: &Cluster<'_>,
-        workload: Subject,
-        releases: &[&str],
-    ) -> Option<&str> {
-        let mut others =
-            self.charts().take_while(|_| world.rendering.is_chart).filter(|it| it.workloads().next().is_none());
-        others
-            .find(|it| built.may_be_guarded_by(workload, releases, it.file.objects.iter()))
+    /// A chart without pods that has a budget for a workload, whose releases have some names if it is of a chart, too.
+    pub(super) fn chart_of_budgets(&self, cluster: &Cluster<'_>, workload: Subject, releases: &[&str]) -> Option<&str> {
+        let mut charts = self.charts().filter(|it| it.workloads().next().is_none());
+        charts
+            .find(|it| cluster.may_be_guarded_by(workload, releases, it.file.objects.iter()))
             .map(|it| &*it.rendering.name)
     }
 

@@ -145,7 +145,9 @@ fn templates(report: &Report) -> Option<String> {
     };
     let templates = notes::not_analysed(report).into_iter().filter(|left| left.reason == Reason::Template);
     let templates: Vec<&NotAnalysed> = templates.filter(|left| !is_of_chart(&left.path)).collect();
-    let first = text::flat(&templates.first()?.path);
+    // Settings of other programs are templates, too.
+    let is_for_cluster = |it: &&&NotAnalysed| ["deploy", "k8s", "kube"].iter().any(|word| it.path.contains(word));
+    let first = text::flat(&templates.iter().find(is_for_cluster).or(templates.first())?.path);
     let what = count(templates.len(), "template");
     Some(format!("{what}, such as {first}: pipe what your own tool makes of them into `lameduck -`"))
 }
