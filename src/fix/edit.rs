@@ -348,12 +348,11 @@ impl Draft<'_, '_> {
                     self.edit(bytes(entry.key_span), block::key(key));
                     return Ok(());
                 }
-                let value = value.nested(rest);
                 let entries = own_entries(mapping);
                 let is_last_line = is_line && entries.last().is_some_and(|last| last.key_span == entry.key_span);
                 if into.text_span() == mapping.text_span() && (entries.len() == 1 || is_last_line) {
                     // It is all there is, or the new entry would begin in its line: so that takes its place.
-                    let end = bytes(entry.value.span()).end;
+                    let (value, end) = (value.nested(rest), bytes(entry.value.span()).end);
                     let text = if mapping.style() == Style::Flow {
                         flow::entry(key, &value, &self.brackets(mapping))
                     } else {
@@ -362,7 +361,12 @@ impl Draft<'_, '_> {
                     self.edit(entry.key_span.start as usize..end, text);
                     return Ok(());
                 }
-                self.insert(into, key, &value)?;
+                let are_lines = mapping.style() == Style::Block && into.style() == Style::Block;
+                let value = match value {
+                    Value::Text(text) if are_lines => Value::Text(text + self.comment_behind(entry.value.span())),
+                    value => value,
+                };
+                self.insert(into, key, &value.nested(rest))?;
             }
             Spot::Through { mapping: into, entry: empty, merged: false, keys }
                 if is_line && into.style() == Style::Block && bytes(empty.value.span()).is_empty() =>
@@ -372,6 +376,12 @@ impl Draft<'_, '_> {
             _ => return Err("the place where it belongs is taken"),
         }
         self.remove_entry(found, mapping, &entry)
+    }
+
+    /// The comment at the end of a value's line, with the blanks before it.
+    fn comment_behind(&self, value: Span) -> &str {
+        let end = bytes(value).end;
+        self.text.get(end..line_end(self.text, end)).filter(|rest| rest.trim_start().starts_with('#')).unwrap_or("")
     }
 
     fn uncomment(&mut self, comment: Span) {

@@ -142,39 +142,50 @@ struct Start<'r> {
 }
 
 impl Start<'_> {
-    fn is_harmed(&self, round: &Round, next: &Found, turn: Turn, least: Applicability) -> bool {
+    fn is_harmed(&self, fixed: &[&Diagnostic], next: &Found, turn: Turn, least: Applicability) -> bool {
         let fixes = next.report.diagnostics.iter();
         let fixes: BTreeMap<_, _> =
             fixes.filter_map(|it| Some((place(it), it.finding.fix.as_ref()?.applicability))).collect();
         let counts = |error: &&Diagnostic| turn.answers_for(error.rule, fixes.get(&place(error)).copied(), least);
-        brings_error(&self.report.diagnostics, next.report.diagnostics.iter().filter(counts), &round.fixed)
-            || brings_error(self.all, next.all.iter().filter(counts), &round.fixed)
+        brings_error(&self.report.diagnostics, next.report.diagnostics.iter().filter(counts), fixed)
+            || brings_error(self.all, next.all.iter().filter(counts), fixed)
     }
 }
 
 impl<L: FnMut(&Texts) -> Found> Careful<'_, L> {
     /// The fixes that can be applied at once, and what is found afterwards. None where there is nothing left to fix.
     fn step(&mut self, report: &Report, texts: &Texts) -> Option<(Round, Report)> {
+        let earlier: Vec<Name> = self.refused.keys().cloned().collect();
+        self.round(report, texts).or_else(|| {
+            // What spoke against these may have been fixed since.
+            for name in &earlier {
+                self.refused.remove(name);
+            }
+            self.round(report, texts)
+        })
+    }
+
+    /// The same for those that are not left out so far.
+    fn round(&mut self, report: &Report, texts: &Texts) -> Option<(Round, Report)> {
         let offered = self.chosen(report);
         if offered.is_empty() {
             return None;
         }
         let all = self.all.take().unwrap_or_else(self.at_first);
         self.refused.extend(replaced(&offered, &all).into_iter().map(|name| (name, IS_REPLACED)));
-        loop {
+        let turns: BTreeSet<Turn> = offered.iter().map(|diagnostic| Turn::of(diagnostic)).collect();
+        // What could not be read, or is refused as a whole, may have errors that are only seen then.
+        let made = turns.into_iter().find_map(|turn| {
             let mut chosen = self.chosen(report);
-            // What could not be read, or is refused as a whole, may have errors that are only seen then.
-            let turn = chosen.iter().map(|diagnostic| Turn::of(diagnostic)).min()?;
             chosen.retain(|diagnostic| Turn::of(diagnostic) == turn);
-            let refused = self.refused.len();
-            if let Some((round, next)) = self.sift(&Start { report, all: &all, texts }, &chosen, turn) {
-                self.all = Some(next.all);
-                return Some((round, next.report));
-            }
-            if self.refused.len() == refused {
-                return None;
-            }
-        }
+            self.sift(&Start { report, all: &all, texts }, &chosen, turn)
+        });
+        let Some((round, next)) = made else {
+            self.all = Some(all);
+            return None;
+        };
+        self.all = Some(next.all);
+        Some((round, next.report))
     }
 
     /// Takes as many of some fixes as bring no error together, in their order. Where some do, each half is tried by itself.
@@ -182,15 +193,15 @@ impl<L: FnMut(&Texts) -> Found> Careful<'_, L> {
         let sources = Sources::from(&*start.report.sources);
         let (mut taken, mut best, mut waiting) = (Vec::new(), None, vec![fixes]);
         while let Some(some) = waiting.pop() {
-            let round = round_of(&sources, taken.iter().chain(some).copied(), self.least);
+            let tried = [&taken, some].concat();
+            let round = round_of(&sources, tried.iter().copied(), self.least);
             let after = with(start.texts, &round);
             if after == *start.texts {
                 continue;
             }
             let next = (self.look)(&after);
-            if !start.is_harmed(&round, &next, turn, self.least) {
-                taken.extend(some);
-                best = Some((round, next));
+            if !start.is_harmed(&tried, &next, turn, self.least) {
+                (taken, best) = (tried, Some((round, next)));
             } else if let [culprit] = some {
                 self.refused.extend(name(culprit).map(|name| (name, WOULD_HARM)));
             } else {
@@ -230,11 +241,15 @@ fn name(diagnostic: &Diagnostic) -> Option<Name> {
 fn replaced(chosen: &[&Diagnostic], all: &[Diagnostic]) -> Vec<Name> {
     let found: BTreeSet<Place<'_>> = all.iter().map(place).collect();
     let by_hand = all.iter().filter(|it| it.finding.repair.is_none() && it.object.is_some());
-    let spoken_for: BTreeSet<_> =
-        by_hand.flat_map(|it| it.rule.replaces.iter().map(move |rule| (*rule, it.object.as_ref()))).collect();
+    let spoken_for = spoken_for(by_hand);
     let is_replaced =
         |it: &&&Diagnostic| spoken_for.contains(&(it.rule.id, it.object.as_ref())) && !found.contains(&place(it));
     chosen.iter().filter(is_replaced).filter_map(|it| name(it)).collect()
+}
+
+/// The rules that are silent about an object beside some findings.
+fn spoken_for<'r>(findings: impl Iterator<Item = &'r Diagnostic>) -> BTreeSet<(&'static str, Option<&'r ObjectName>)> {
+    findings.flat_map(|it| it.rule.replaces.iter().map(move |rule| (*rule, it.object.as_ref()))).collect()
 }
 
 /// Rules about what an object does to others, to data or to its own pods as soon as it is accepted.
@@ -288,18 +303,20 @@ pub(crate) fn reveals(rule: &Rule) -> bool {
     rule.group == Group::Input || rule.replaces.contains(&ALL)
 }
 
-/// Whether there is an error that was not there before, and that no fixed finding stood for.
+/// Whether there is an error that was not there before, and that no fixed finding about its object stood for.
 fn brings_error<'r>(
     before: impl IntoIterator<Item = &'r Diagnostic>,
     after: impl IntoIterator<Item = &'r Diagnostic>,
-    fixed: &[&Rule],
+    fixed: &[&Diagnostic],
 ) -> bool {
+    let mut hidden = spoken_for(fixed.iter().copied());
+    hidden.retain(|(rule, _)| !WORSE_THAN_REFUSAL.contains(rule));
     let mut known: BTreeMap<Place<'_>, usize> = BTreeMap::new();
     for diagnostic in before {
         *known.entry(place(diagnostic)).or_default() += 1;
     }
     let errors = after.into_iter().filter(|diagnostic| diagnostic.severity == Severity::Error);
-    let mut new = errors.filter(|diagnostic| !fixed.iter().any(|rule| rule.replaces.contains(&diagnostic.rule.id)));
+    let mut new = errors.filter(|diagnostic| !hidden.contains(&(diagnostic.rule.id, diagnostic.object.as_ref())));
     new.any(|diagnostic| match known.get_mut(&place(diagnostic)) {
         Some(count) if *count > 0 => {
             *count -= 1;

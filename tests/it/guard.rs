@@ -113,3 +113,43 @@ fn a_text_that_is_not_saved_yet_gets_no_hook_that_the_cluster_refuses() {
         assert_eq!(fixed.contains("{sleep: "), has_sleep, "{version}: {fixed}");
     }
 }
+
+#[test]
+fn a_mended_budget_excuses_no_error_about_another() {
+    let patch = "{target: {kind: PodDisruptionBudget}, patch: '- {op: add, path: /spec/maxUnavailable, value: 0}'}";
+    let project = project(&[
+        ("base/kustomization.yaml", "resources: [shop.yaml]\n"),
+        ("base/shop.yaml", &shop("replicas: 3", "")),
+        ("eu/kustomization.yaml", &format!("resources: [../base]\npatches: [{patch}]\n")),
+        ("till.yaml", &budget("till", "till", "maxUnavailable: '1'")),
+    ]);
+    let diff = run(&project, &["--diff", "--unsafe-fixes"]).1;
+    assert!(diff.contains("+  maxUnavailable: 1") && !diff.contains("+kind: PodDisruptionBudget"), "{diff}");
+}
+
+#[test]
+fn no_refused_budget_is_mended_into_a_second_one() {
+    for (app, is_mended) in [("till", true), ("shop", false)] {
+        let project = project(&[
+            ("lameduck.yaml", "exclude: [policy]"),
+            (
+                "shop.yaml",
+                &format!("{}---\n{}", shop("replicas: 3", ""), budget("shop", "shop", "maxUnavailable: '1'")),
+            ),
+            ("policy/eu.yaml", &budget("eu", app, "maxUnavailable: 1")),
+        ]);
+        let diff = run(&project, &["--diff"]).1;
+        assert_eq!(diff.contains("+  maxUnavailable: 1"), is_mended, "{diff}");
+    }
+}
+
+#[test]
+fn a_fix_is_made_once_another_one_has_taken_its_harm_away() {
+    let hook = "shop:1', ports: [{containerPort: 80}], readinessProbe: {tcpSocket: {port: 80}}, \
+                lifecycle: {prestop: {exec: {command: [sleep, '40']}}}";
+    let text = shop("replicas: 3\n  strategy: {type: Recreate}", "").replace("shop:1'", hook);
+    let project = project(&[("shop.yaml", &text)]);
+    run(&project, &["--fix", "--unsafe-fixes"]);
+    assert!(std::fs::read_to_string(project.path().join("shop.yaml")).unwrap().contains("preStop"));
+    assert_eq!(run(&project, &["--diff", "--unsafe-fixes"]).1, "");
+}

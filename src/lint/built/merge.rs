@@ -215,9 +215,11 @@ impl Project<'_> {
                 // What this overlay lacks, others that use the file may have.
                 diagnostic.finding.repair = None;
             }
-            let others = in_others.get(&place).map_or_default(Vec::as_slice);
-            let added = variants::in_others(&diagnostic.finding.message, others);
-            if let Some(said) = said(built, file, what, others) {
+            let mut others = in_others.remove(&place).unwrap_or_default();
+            // A graver finding may have taken the place of the first.
+            others.retain(|(message, _)| differs_in_numbers(&diagnostic.finding.message, message));
+            let added = variants::in_others(&diagnostic.finding.message, &others);
+            if let Some(said) = said(built, file, what, &others) {
                 diagnostic.finding.message = format!("{said}{}{added}", diagnostic.finding.message);
             }
         }
@@ -374,10 +376,10 @@ fn said(built: &Built, file: &str, what: &str, others: &[(String, String)]) -> O
     if built.of <= 1 && names.iter().all(|name| is_inside(name)) {
         return None;
     }
+    let has_own = |name: &&str| others.iter().any(|(_, other)| other == name);
+    let names: Vec<&str> = names.into_iter().filter(|name| !has_own(name)).collect();
     Some(if names.len() <= NAMED {
-        let has_own = |name: &&str| others.iter().any(|(_, other)| other == name);
-        let names = names.into_iter().filter(|name| !has_own(name));
-        let names: Vec<&str> = names.map(|name| if name.is_empty() { "." } else { name }).collect();
+        let names: Vec<&str> = names.into_iter().map(|name| if name.is_empty() { "." } else { name }).collect();
         format!("in {}: ", names.join(", "))
     } else if names.len() == built.of {
         format!("in all {} {what}: ", built.of)
