@@ -3,6 +3,7 @@
 //! What is right for the file that it changes may meet a patch, a budget or a name in another one. So after each round all
 //! is checked again, and a fix that brings an error is left out.
 
+use std::cell::LazyCell;
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::apply::{Round, round_of};
@@ -22,6 +23,9 @@ pub(crate) struct Found {
     /// What all rules find: each with its own severity, and none kept quiet.
     pub(crate) all: Vec<Diagnostic>,
 }
+
+/// Checks the files with some other texts.
+type Look<'l> = &'l mut dyn FnMut(&Texts) -> Found;
 
 /// What all rounds come to.
 pub struct Outcome {
@@ -68,12 +72,24 @@ pub(crate) fn in_watched_rounds(
     report: Report,
     at_first: &dyn Fn() -> Vec<Diagnostic>,
     least: Applicability,
-    look: impl FnMut(&Texts) -> Found,
+    mut look: impl FnMut(&Texts) -> Found,
 ) -> Outcome {
+    let first = LazyCell::new(at_first);
+    let careful = |trusts| Careful { least, trusts, first: &first, all: None, refused: BTreeMap::new() };
+    let (outcome, last) = all_rounds(report, careful(true), &mut look);
+    let is_grave = |it: &&Diagnostic| WORSE_THAN_REFUSAL.contains(&it.rule.id);
+    if last.is_some_and(|last| brings_harm(&*first, last.iter().filter(is_grave), &[])) {
+        // A fix that was to follow another one has been left out.
+        return all_rounds(look(&Texts::new()).report, careful(false), &mut look).0;
+    }
+    outcome
+}
+
+/// What comes of them, and what all rules find after the last one, if there was any.
+fn all_rounds(report: Report, mut careful: Careful<'_>, look: Look<'_>) -> (Outcome, Option<Vec<Diagnostic>>) {
     let mut files: BTreeMap<SourceId, FixedFile> = BTreeMap::new();
-    let mut careful = Careful { least, look, at_first, all: None, refused: BTreeMap::new() };
     let step = |report: &Report, texts: &Texts| {
-        let (round, next) = careful.step(report, texts)?;
+        let (round, next) = careful.step(report, texts, look)?;
         let sources = Sources::from(&*report.sources);
         for (&source, before) in round.texts.keys().filter_map(|id| Some((id, sources.get(*id)?))) {
             files.entry(source).or_insert_with(|| FixedFile {
@@ -88,7 +104,8 @@ pub(crate) fn in_watched_rounds(
     let (mut report, Round { texts, fixed }, settled) = repeat(report, step);
     careful.leave_out(&mut report);
     let changed = texts.into_iter().filter_map(|(id, after)| Some(FixedFile { after, ..files.remove(&id)? }));
-    Outcome { files: changed.filter(|file| file.before != file.after).collect(), fixed, report, settled }
+    let files = changed.filter(|file| file.before != file.after).collect();
+    (Outcome { files, fixed, report, settled }, careful.all)
 }
 
 /// Takes steps until one changes nothing. A step gets how it is and the texts so far, and answers with what it applies and
@@ -124,83 +141,60 @@ fn with(texts: &Texts, round: &Round) -> Texts {
 type Name = (&'static str, String, SourceId, Option<ObjectName>);
 
 /// Applies only what brings no error.
-struct Careful<'t, L> {
+struct Careful<'t> {
     least: Applicability,
-    look: L,
-    at_first: &'t dyn Fn() -> Vec<Diagnostic>,
-    /// What all rules find after the last round.
+    /// Whether a fix may bring an error that has a fix of its own.
+    trusts: bool,
+    /// What all rules find without any fix.
+    first: &'t LazyCell<Vec<Diagnostic>, &'t dyn Fn() -> Vec<Diagnostic>>,
+    /// What they find after the last round.
     all: Option<Vec<Diagnostic>>,
     /// The fixes that are left out, and why.
     refused: BTreeMap<Name, &'static str>,
 }
 
-/// What a round begins with.
-struct Start<'r> {
-    report: &'r Report,
-    all: &'r [Diagnostic],
-    texts: &'r Texts,
-}
-
-impl Start<'_> {
-    fn is_harmed(&self, fixed: &[&Diagnostic], next: &Found, turn: Turn, least: Applicability) -> bool {
-        let fixes = next.report.diagnostics.iter();
-        let fixes: BTreeMap<_, _> =
-            fixes.filter_map(|it| Some((place(it), it.finding.fix.as_ref()?.applicability))).collect();
-        let counts = |error: &&Diagnostic| turn.answers_for(error.rule, fixes.get(&place(error)).copied(), least);
-        brings_error(&self.report.diagnostics, next.report.diagnostics.iter().filter(counts), fixed)
-            || brings_error(self.all, next.all.iter().filter(counts), fixed)
-    }
-}
-
-impl<L: FnMut(&Texts) -> Found> Careful<'_, L> {
+impl Careful<'_> {
     /// The fixes that can be applied at once, and what is found afterwards. None where there is nothing left to fix.
-    fn step(&mut self, report: &Report, texts: &Texts) -> Option<(Round, Report)> {
+    fn step(&mut self, report: &Report, texts: &Texts, look: Look<'_>) -> Option<(Round, Report)> {
         let earlier: Vec<Name> = self.refused.keys().cloned().collect();
-        self.round(report, texts).or_else(|| {
+        let (round, next) = self.round(report, texts, look).or_else(|| {
             // What spoke against these may have been fixed since.
             for name in &earlier {
                 self.refused.remove(name);
             }
-            self.round(report, texts)
-        })
-    }
-
-    /// The same for those that are not left out so far.
-    fn round(&mut self, report: &Report, texts: &Texts) -> Option<(Round, Report)> {
-        let offered = self.chosen(report);
-        if offered.is_empty() {
-            return None;
-        }
-        let all = self.all.take().unwrap_or_else(self.at_first);
-        self.refused.extend(replaced(&offered, &all).into_iter().map(|name| (name, IS_REPLACED)));
-        let turns: BTreeSet<Turn> = offered.iter().map(|diagnostic| Turn::of(diagnostic)).collect();
-        // What could not be read, or is refused as a whole, may have errors that are only seen then.
-        let made = turns.into_iter().find_map(|turn| {
-            let mut chosen = self.chosen(report);
-            chosen.retain(|diagnostic| Turn::of(diagnostic) == turn);
-            self.sift(&Start { report, all: &all, texts }, &chosen, turn)
-        });
-        let Some((round, next)) = made else {
-            self.all = Some(all);
-            return None;
-        };
+            self.round(report, texts, look)
+        })?;
         self.all = Some(next.all);
         Some((round, next.report))
     }
 
-    /// Takes as many of some fixes as bring no error together, in their order. Where some do, each half is tried by itself.
-    fn sift(&mut self, start: &Start<'_>, fixes: &[&Diagnostic], turn: Turn) -> Option<(Round, Found)> {
-        let sources = Sources::from(&*start.report.sources);
-        let (mut taken, mut best, mut waiting) = (Vec::new(), None, vec![fixes]);
+    /// The same for those that are not left out so far.
+    fn round(&mut self, report: &Report, texts: &Texts, look: Look<'_>) -> Option<(Round, Found)> {
+        let offered = self.chosen(report);
+        if offered.is_empty() {
+            return None;
+        }
+        self.refused.extend(replaced(&offered, self.all()).into_iter().map(|name| (name, IS_REPLACED)));
+        // What could not be read, or is refused as a whole, may have errors that are only seen then.
+        let turns: BTreeSet<Turn> = offered.iter().map(|diagnostic| Turn::of(diagnostic)).collect();
+        turns.into_iter().find_map(|turn| self.sift(report, texts, turn, look))
+    }
+
+    /// Takes as many fixes of a turn as bring no error together, in their order. Where some do, each half is tried by itself.
+    fn sift(&mut self, report: &Report, texts: &Texts, turn: Turn, look: Look<'_>) -> Option<(Round, Found)> {
+        let mut fixes = self.chosen(report);
+        fixes.retain(|diagnostic| Turn::of(diagnostic) == turn);
+        let sources = Sources::from(&*report.sources);
+        let (mut taken, mut best, mut waiting) = (Vec::new(), None, vec![&*fixes]);
         while let Some(some) = waiting.pop() {
             let tried = [&taken, some].concat();
             let round = round_of(&sources, tried.iter().copied(), self.least);
-            let after = with(start.texts, &round);
-            if after == *start.texts {
+            let after = with(texts, &round);
+            if after == *texts {
                 continue;
             }
-            let next = (self.look)(&after);
-            if !start.is_harmed(&tried, &next, turn, self.least) {
+            let next = look(&after);
+            if !self.harms(report, &tried, &next, turn) {
                 (taken, best) = (tried, Some((round, next)));
             } else if let [culprit] = some {
                 self.refused.extend(name(culprit).map(|name| (name, WOULD_HARM)));
@@ -210,6 +204,21 @@ impl<L: FnMut(&Texts) -> Found> Careful<'_, L> {
             }
         }
         best
+    }
+
+    /// Whether something speaks against the fixes of some findings in a report, by what is found after them.
+    fn harms(&self, report: &Report, fixed: &[&Diagnostic], next: &Found, turn: Turn) -> bool {
+        let fixes = next.report.diagnostics.iter().filter(|_| self.trusts);
+        let fixes: BTreeMap<_, _> =
+            fixes.filter_map(|it| Some((place(it), it.finding.fix.as_ref()?.applicability))).collect();
+        let counts = |it: &&Diagnostic| turn.answers_for(it.rule, fixes.get(&place(it)).copied(), self.least);
+        brings_harm(&report.diagnostics, next.report.diagnostics.iter().filter(counts), fixed)
+            || brings_harm(self.all(), next.all.iter().filter(counts), fixed)
+    }
+
+    /// What all rules find so far.
+    fn all(&self) -> &[Diagnostic] {
+        self.all.as_deref().unwrap_or_else(|| self.first)
     }
 
     /// The findings that have a fix to apply.
@@ -262,6 +271,10 @@ const WORSE_THAN_REFUSAL: &[&str] = &[
     "shared-data-folder",
 ];
 
+/// Rules whose warnings say that an update may never end.
+const STALLS: &[&str] =
+    &["antiaffinity-blocks-surge", "device-blocks-surge", "hostport-blocks-surge", "rwo-volume-blocks-surge"];
+
 /// In which order fixes are made.
 #[derive(Copy, Clone, PartialEq, Eq, PartialOrd, Ord)]
 enum Turn {
@@ -303,27 +316,39 @@ pub(crate) fn reveals(rule: &Rule) -> bool {
     rule.group == Group::Input || rule.replaces.contains(&ALL)
 }
 
-/// Whether there is an error that was not there before, and that no fixed finding about its object stood for.
-fn brings_error<'r>(
+/// Whether there is an error, or a warning of a block, that was not there before, and that no fixed finding about its object
+/// stood for.
+fn brings_harm<'r>(
     before: impl IntoIterator<Item = &'r Diagnostic>,
     after: impl IntoIterator<Item = &'r Diagnostic>,
     fixed: &[&Diagnostic],
 ) -> bool {
     let mut hidden = spoken_for(fixed.iter().copied());
     hidden.retain(|(rule, _)| !WORSE_THAN_REFUSAL.contains(rule));
-    let mut known: BTreeMap<Place<'_>, usize> = BTreeMap::new();
-    for diagnostic in before {
-        *known.entry(place(diagnostic)).or_default() += 1;
+    let mut known: BTreeMap<_, usize> = BTreeMap::new();
+    for instance in before.into_iter().flat_map(instances) {
+        *known.entry(instance).or_default() += 1;
     }
-    let errors = after.into_iter().filter(|diagnostic| diagnostic.severity == Severity::Error);
-    let mut new = errors.filter(|diagnostic| !hidden.contains(&(diagnostic.rule.id, diagnostic.object.as_ref())));
-    new.any(|diagnostic| match known.get_mut(&place(diagnostic)) {
+    let counts = |it: &&Diagnostic| {
+        let blocks = || WORSE_THAN_REFUSAL.contains(&it.rule.id) || STALLS.contains(&it.rule.id);
+        (it.severity == Severity::Error || it.severity == Severity::Warning && blocks())
+            && !hidden.contains(&(it.rule.id, it.object.as_ref()))
+    };
+    after.into_iter().filter(counts).flat_map(instances).any(|instance| match known.get_mut(&instance) {
         Some(count) if *count > 0 => {
             *count -= 1;
             false
         }
         _ => true,
     })
+}
+
+/// A finding once for each overlay or rendering that it holds in: one in staging is no excuse for one in production.
+fn instances(diagnostic: &Diagnostic) -> impl Iterator<Item = (Place<'_>, Option<&str>)> {
+    let whole @ (rule, source, _, container) = place(diagnostic);
+    let roots = diagnostic.built.iter().flat_map(|built| &built.roots);
+    let built = roots.map(move |root| ((rule, source, root.object.as_ref(), container), Some(root.name.as_str())));
+    built.chain(diagnostic.built.is_none().then_some((whole, None)))
 }
 
 /// What a finding is about, wherever its line is by now.

@@ -1,6 +1,7 @@
 //! Checking files together: their relations, the rules, and what is kept quiet.
 
 mod added;
+mod apart;
 mod commands;
 mod company;
 mod consequences;
@@ -338,6 +339,7 @@ impl<'f> Project<'f> {
         self.merge_built(&mut diagnostics, &silenced);
         if let Some(worlds) = self.worlds {
             unbuilt::settle(&mut diagnostics, worlds, &self.files);
+            apart::settle(&mut diagnostics, worlds, &self.files);
         }
         printed.unwrap_or_default().tell_once(&mut diagnostics);
         weigh::tell_excuses(&mut diagnostics);

@@ -153,3 +153,81 @@ fn a_fix_is_made_once_another_one_has_taken_its_harm_away() {
     assert!(std::fs::read_to_string(project.path().join("shop.yaml")).unwrap().contains("preStop"));
     assert_eq!(run(&project, &["--diff", "--unsafe-fixes"]).1, "");
 }
+
+#[test]
+fn a_blocked_drain_in_staging_excuses_none_in_production() {
+    for (pods, is_mended) in [(3, true), (2, false)] {
+        let patch = format!(
+            "apiVersion: apps/v1\nkind: Deployment\nmetadata: {{name: shop, namespace: prod}}\nspec:\n  replicas: '{pods}'\n"
+        );
+        let project = project(&[
+            ("base/kustomization.yaml", "resources: [shop.yaml, budget.yaml]\n"),
+            ("base/shop.yaml", &shop("replicas: 4", "")),
+            ("base/budget.yaml", &budget("shop", "shop", "minAvailable: 2")),
+            ("staging/kustomization.yaml", "resources: [../base]\nreplicas: [{name: shop, count: 1}]\n"),
+            ("production/kustomization.yaml", "resources: [../base]\npatches: [{path: pods.yaml}]\n"),
+            ("production/pods.yaml", &patch),
+        ]);
+        let diff = run(&project, &["--diff", "--select", "wrong-type"]).1;
+        assert_eq!(diff.contains("+  replicas"), is_mended, "{diff}");
+    }
+}
+
+#[test]
+fn a_warning_of_a_block_counts_against_a_fix() {
+    for (least, is_mended) in [(3, true), (2, false)] {
+        let scaler = format!(
+            "apiVersion: autoscaling/v2\nkind: HorizontalPodAutoscaler\nmetadata: {{name: shop, namespace: prod}}\nspec:\n  \
+             scaleTargetRef: {{apiVersion: apps/v1, kind: Deployment, name: shop}}\n  minReplicas: '{least}'\n  maxReplicas: 5\n"
+        );
+        let all = [shop("", ""), budget("shop", "shop", "minAvailable: 2"), scaler].join("---\n");
+        let diff = run(&project(&[("shop.yaml", &all)]), &["--diff", "--select", "wrong-type"]).1;
+        assert_eq!(diff.contains("+  minReplicas"), is_mended, "{diff}");
+    }
+    let apart = "affinity: {podAntiAffinity: {requiredDuringSchedulingIgnoredDuringExecution: \
+                 [{labelSelector: {matchLabels: {app: shop}}, topologyKey: topology.kubernetes.io/zone}]}}, ";
+    for (pod, is_fixed) in [("", true), (apart, false)] {
+        let text = shop("replicas: 4\n  stratgy: {rollingUpdate: {maxUnavailable: 0, maxSurge: 1}}", pod);
+        let diff =
+            run(&project(&[("shop.yaml", &text)]), &["--diff", "--unsafe-fixes", "--select", "misspelled-field"]).1;
+        assert_eq!(diff.contains("+  strategy"), is_fixed, "{diff}");
+    }
+}
+
+#[test]
+fn no_block_stays_whose_own_fix_is_left_out() {
+    let test =
+        "patches: [{target: {kind: PodDisruptionBudget}, patch: '- {op: test, path: /spec/minAvailable, value: 2}'}]\n";
+    for (patches, is_mended) in [("", true), (test, false)] {
+        let project = project(&[
+            ("base/kustomization.yaml", "resources: [shop.yaml, budget.yaml]\n"),
+            ("base/shop.yaml", &shop("replicas: '2'", "")),
+            ("base/budget.yaml", &budget("shop", "shop", "minAvailable: 2")),
+            ("production/kustomization.yaml", "resources: [../base]\n"),
+            ("staging/kustomization.yaml", &format!("resources: [../base]\n{patches}")),
+        ]);
+        let diff = run(&project, &["--diff", "--unsafe-fixes"]).1;
+        assert_eq!(diff.contains("+  replicas: 2"), is_mended, "{diff}");
+    }
+}
+
+#[test]
+fn no_refusal_is_mended_into_a_block_between_two_builds() {
+    for (pods, amount, is_mended) in [
+        ("replicas: 2", "minAvailable: '2'", false),
+        ("replicas: '2'", "minAvailable: 2", false),
+        ("replicas: 2", "maxUnavailable: '1'", true),
+        ("replicas: '2'", "maxUnavailable: 1", true),
+    ] {
+        for recipe in ["policy/kustomization.yaml", "policy/notes.txt"] {
+            let project = project(&[
+                ("app/kustomization.yaml", "resources: [shop.yaml]\n"),
+                ("app/shop.yaml", &shop(pods, "")),
+                (recipe, "resources: [budget.yaml]\n"),
+                ("policy/budget.yaml", &budget("shop", "shop", amount)),
+            ]);
+            let diff = run(&project, &["--diff", "--select", "wrong-type,pdb-rejected"]).1;
+            assert_eq!(!diff.is_empty(), is_mended, "{pods}, {amount}, {recipe}: {diff}");
+        }
+    }
+}

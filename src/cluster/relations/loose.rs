@@ -15,7 +15,8 @@ impl Cluster<'_> {
     /// The files of those of these budgets that guard the pods of a workload that belongs to others.
     pub(crate) fn guards_of(&self, others: &Cluster<'_>, workload: Subject) -> impl Iterator<Item = SourceId> {
         let workload = workload.object().and_then(|id| others.object(id)).filter(|it| it.namespace().is_some());
-        let guards = |workload| self.linked(&self.all.others, budget).filter(move |budget| guards(*budget, workload));
+        let guards =
+            |workload| self.linked(&self.all.others, budget).filter(move |budget| guards(budget.object, workload));
         workload.into_iter().flat_map(guards).map(|budget| budget.object.span.source)
     }
 
@@ -52,16 +53,16 @@ impl Cluster<'_> {
     /// Whether a budget guards pods of some other objects.
     pub(crate) fn guards_one_of<'o>(&self, subject: Subject, mut others: impl Iterator<Item = &'o Object>) -> bool {
         let budget = subject.object().and_then(|id| self.budget_of(id));
-        budget.is_some_and(|budget| others.any(|object| guards(budget, object)))
+        budget.is_some_and(|budget| others.any(|object| guards(budget.object, object)))
     }
 }
 
 /// Whether a budget certainly guards the pods of a workload, as far as both say where they are.
-fn guards(budget: Of<'_, Budget>, object: &Object) -> bool {
-    let Body::Workload(workload) = &object.body else { return false };
-    let selector = budget.selector.as_ref().filter(|selector| !selector.is_empty());
+pub(crate) fn guards(budget: &Object, object: &Object) -> bool {
+    let (Body::Budget(spec), Body::Workload(workload)) = (&budget.body, &object.body) else { return false };
+    let selector = spec.selector.as_ref().filter(|selector| !selector.is_empty());
     let labels = workload.template.as_ref().map(|template| &template.labels);
-    budget.object.namespace().is_some()
-        && budget.object.namespace() == object.namespace()
+    budget.namespace().is_some()
+        && budget.namespace() == object.namespace()
         && selector.zip(labels).is_some_and(|(selector, labels)| matches(selector, labels) == Match::Yes)
 }

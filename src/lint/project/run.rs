@@ -59,6 +59,6 @@ fn withhold_repair(cluster: &Cluster, config: &Config, rule: &Rule, finding: &mu
 }
 
 /// Whether the fixes of a rule let an object count that is refused. Without a misspelled field it may run already.
-fn starts_pods(rule: &Rule) -> bool {
+pub(super) fn starts_pods(rule: &Rule) -> bool {
     reveals(rule) && rule.id != "misspelled-field"
 }
