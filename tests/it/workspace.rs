@@ -172,6 +172,25 @@ fn a_forgotten_file_that_is_no_manifest_any_more_keeps_nothing_in_sight() {
     }
 }
 
+#[test]
+fn a_file_is_a_patch_only_while_it_has_no_selector_and_its_service_is_built() {
+    let patch = "apiVersion: v1\nkind: Service\nmetadata: {name: web}\nspec: {ports: [{port: '80'}]}\n";
+    let whole = patch.replace("spec: {", "spec: {selector: {app: web}, ");
+    let built = whole.replace("'80'", "80");
+    for (path, text) in [("web.yaml", built.replace("name: web", "name: shop")), ("port.yaml", whole)] {
+        let files = [("kustomization.yaml", "resources: [web.yaml]\n"), ("web.yaml", &built), ("port.yaml", patch)];
+        let mut files = BTreeMap::from(files.map(|(path, text)| (path.to_owned(), text.to_owned())));
+        let mut workspace = Workspace::default();
+        for (path, text) in &files {
+            set(&mut workspace, path, text);
+        }
+        compare(&workspace, &files);
+        set(&mut workspace, path, &text);
+        files.insert(path.to_owned(), text);
+        assert!(compare(&workspace, &files) > 0, "{path}");
+    }
+}
+
 /// Takes out or doubles a line, or removes, renames or adds a file.
 fn edit(random: &mut Random, files: &mut BTreeMap<String, String>, workspace: &mut Workspace) {
     let paths: Vec<String> = files.keys().cloned().collect();

@@ -6,10 +6,11 @@ use super::around::{Around, Surroundings};
 use super::leftover::has_sets;
 use super::orders::has_orders;
 use super::world::World;
-use super::{Worlds, is_written_twice};
+use super::{Fate, Worlds, is_written_twice};
 use crate::cluster::is_kustomization;
 use crate::join::Join;
 use crate::lint::File;
+use crate::model::{Body, Object};
 use crate::source::SourceId;
 
 impl Worlds {
@@ -63,12 +64,13 @@ impl Worlds {
         true
     }
 
-    /// Whether a file says what is built, or, as one that was forgotten, what is also judged as it is written.
+    /// Whether a file says what is built, or, as one that no build takes, what is also judged as it is written.
     fn is_told_by(&self, file: &File) -> bool {
         is_kustomization(file.source.location())
             || self.orders.contains(&file.id)
             || has_orders(file)
             || self.forgotten.contains_key(&file.id)
+            || self.fate(file.id) == Some(Fate::Part) && !self.is_input(file.id)
             || self.repeating.contains(&file.id)
             || file.problems.iter().any(is_written_twice)
     }
@@ -77,6 +79,14 @@ impl Worlds {
 /// Whether all other files are judged alike with either of two builds of a folder. Whatever the second one missed, since it
 /// knew only the files of the first, is among its problems or left open.
 fn means_the_same(old: &World, new: &World) -> bool {
+    // A file beside the kustomization may be a patch for one of these.
+    let has_same_services = services(old).eq(services(new));
     let (old, new) = (&old.rendering, &new.rendering);
-    (&old.inputs, &old.orders) == (&new.inputs, &new.orders) && (&old.problems, &old.open) == (&new.problems, &new.open)
+    has_same_services
+        && (&old.inputs, &old.orders) == (&new.inputs, &new.orders)
+        && (&old.problems, &old.open) == (&new.problems, &new.open)
+}
+
+fn services(world: &World) -> impl Iterator<Item = &str> {
+    world.file.objects.iter().filter(|it| matches!(it.body, Body::Service(_))).map(Object::name)
 }
