@@ -41,8 +41,9 @@ pub use numbers::surge::{HeldClaim, Topology};
 pub use numbers::twice::{Need, Obstacle, Twice};
 pub(crate) use platform::alone::{BY_CHART, BY_COMMENT};
 pub use platform::argo::InvalidSpec;
+pub(crate) use platform::beside::Beside;
 #[cfg(feature = "cli")]
-pub(crate) use platform::beside::{Beside, loads_image};
+pub(crate) use platform::beside::loads_image;
 pub use platform::beside::{is_dockerfile, is_java_build, is_script};
 pub(crate) use platform::budgets::makes_budgets;
 pub use platform::deaf::{DeafProgram, Interpreter};

@@ -14,14 +14,14 @@ mod order;
 mod place;
 mod proof;
 mod rounds;
-#[cfg(feature = "cli")]
+
 pub use crate::repair::{Change, Repair, Target, Value};
 pub use apply::{Round, round};
 pub(crate) use rounds::reveals;
 pub use rounds::{FixedFile, Outcome, in_rounds};
 #[cfg(feature = "cli")]
 pub(crate) use rounds::{Found, in_watched_rounds, repeat};
-#[cfg(feature = "cli")]
+
 use std::borrow::Cow;
 use std::ops::Range;
 
