@@ -22,6 +22,7 @@ use foldhash::{HashMap, HashSet};
 pub use handles::{ContainerRef, Of, WorkloadRef};
 pub use numbers::answers::{Idle, ProbeOf};
 pub use numbers::arithmetic::{quorum_tolerance, whole_seconds};
+pub(crate) use numbers::budget::always_lets_one_go;
 pub use numbers::budget::{BudgetNumbers, Limit, Matched};
 pub use numbers::countable::Uncountable;
 pub use numbers::moving::{Reach, SharedClaim};

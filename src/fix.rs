@@ -157,8 +157,7 @@ impl Fixer<'_> {
         };
         let tree = document.tree(place.counted_from(document.base))?;
         let Edits { mut edits, orphans } = edit::edits(document, tree, look, &changes)?;
-        let is_there =
-            |edit: &Edit| document.text.get(edit.span.start as usize..edit.span.end as usize) == Some(&edit.text);
+        let is_there = |edit: &Edit| document.text.get(edit.span.bytes()) == Some(&edit.text);
         if edits.iter().all(is_there) {
             return Err("this file says so already, and something else changes it");
         }

@@ -294,6 +294,11 @@ impl Span {
         Self { source, start, end }
     }
 
+    /// Its bytes in the text of its source.
+    pub(crate) fn bytes(self) -> Range<usize> {
+        self.start as usize..self.end as usize
+    }
+
     /// The same place, counted from another one before it.
     pub(crate) fn counted_from(self, base: u32) -> Self {
         let Self { source, start, end } = self;

@@ -135,7 +135,7 @@ pub(crate) fn of_file(id: SourceId, text: &str, found: &mut Vec<Ignore>) {
 pub(crate) fn of_document(source: &Source, tree: &Tree<'_>, found: &mut Vec<Ignore>) {
     let mut fields = Vec::new();
     for &place in tree.comments() {
-        let text = source.text.get(place.start as usize..place.end as usize).unwrap_or("");
+        let text = source.text.get(place.bytes()).unwrap_or("");
         let Some(rules) = parse(text, "ignore[").filter(|rules| !rules.is_empty()) else {
             let is_known =
                 found.iter().any(|ignore| ignore.place.start == place.start && ignore.place.source == place.source);

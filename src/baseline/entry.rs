@@ -149,7 +149,7 @@ fn word_of<'s>(diagnostic: &Diagnostic, source: &'s Source) -> Option<&'s str> {
     }
     let view = source.view_at(finding.span.start);
     let place = finding.span.counted_from(view.start);
-    let word = view.text.get(place.start as usize..place.end as usize)?.trim_matches(['"', '\'']);
+    let word = view.text.get(place.bytes())?.trim_matches(['"', '\'']);
     (!word.contains(char::is_whitespace)).then(|| word.trim_start_matches(['.', '/']))
 }
 

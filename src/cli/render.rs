@@ -116,7 +116,7 @@ impl Sources<'_> {
     }
 
     fn text(&self, place: Span) -> Option<&'static str> {
-        self.get(place)?.text.get(place.start as usize..place.end as usize)
+        self.get(place)?.text.get(place.bytes())
     }
 
     /// `path:line`

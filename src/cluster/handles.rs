@@ -68,6 +68,12 @@ impl WorkloadRef<'_> {
         matches!(self.kind, WorkloadKind::Job | WorkloadKind::CronJob)
     }
 
+    /// Whether it is a hook of Helm, and only for certain events.
+    pub(super) fn is_hook_only_for(&self, is_such: impl Fn(&str) -> bool) -> bool {
+        let events = self.object.metadata.annotations.value("helm.sh/hook");
+        events.is_some_and(|events| events.split(',').map(str::trim).all(is_such))
+    }
+
     /// Whether its pods run until they are told to stop: not those of a Job, nor a Pod that is not started again, such as
     /// the test that comes with a chart.
     pub fn is_long_running(&self) -> bool {

@@ -104,7 +104,7 @@ impl Cluster<'_> {
 /// Source: <https://karpenter.sh/docs/concepts/disruption/#terminationgraceperiod>
 fn have_deadlines(objects: &[Object], text: &str) -> bool {
     objects.iter().filter(|it| it.kind.as_str() == "NodePool").all(|pool| {
-        let own = text.get(pool.span.start as usize..pool.span.end as usize).unwrap_or("");
+        let own = text.get(pool.span.bytes()).unwrap_or("");
         values_of("terminationGracePeriod", own).any(|time| time.starts_with(|it: char| it.is_ascii_digit()))
     })
 }
@@ -112,8 +112,7 @@ fn have_deadlines(objects: &[Object], text: &str) -> bool {
 /// Whether a policy of Kyverno, Gatekeeper or Kubernetes itself writes a preStop hook into what it admits.
 fn adds_hooks(objects: &[Object], text: &str) -> bool {
     objects.iter().any(|object| {
-        let has =
-            |word| text.get(object.span.start as usize..object.span.end as usize).is_some_and(|it| it.contains(word));
+        let has = |word| text.get(object.span.bytes()).is_some_and(|it| it.contains(word));
         let mutates = match object.kind.as_str() {
             "ClusterPolicy" | "Policy" => has("mutate:") || has("\"mutate\""),
             kind => ["Assign", "MutatingAdmissionPolicy", "MutatingPolicy"].contains(&kind),

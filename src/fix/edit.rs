@@ -462,5 +462,5 @@ fn own_entries(mapping: Node<'_>) -> Vec<Entry<'_>> {
 }
 
 fn bytes(span: Span) -> Range<usize> {
-    span.start as usize..span.end as usize
+    span.bytes()
 }

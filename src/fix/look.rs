@@ -18,7 +18,7 @@ pub(super) struct Look {
 impl Look {
     pub(super) fn new(document: &Document<'_>) -> Self {
         let place = document.place;
-        let text = document.text.get(place.start as usize..place.end as usize).unwrap_or("");
+        let text = document.text.get(place.bytes()).unwrap_or("");
         let first_break = text.find('\n').and_then(|at| text.get(..at));
         let mut look = Self {
             line_break: if first_break.is_some_and(|line| line.ends_with('\r')) { "\r\n" } else { "\n" },

@@ -108,7 +108,7 @@ pub(super) fn lost(
     let is_edited = |place: &&Span| edits.iter().any(|edit| edit.span.contains(**place));
     let (touched, untouched): (Vec<_>, Vec<_>) = comments.filter(|place| !meant(**place)).partition(is_edited);
     let mut keeps = |place: &Span| {
-        let text = document.text.get(place.start as usize..place.end as usize)?.trim_end();
+        let text = document.text.get(place.bytes())?.trim_end();
         kept.remove(kept.iter().position(|other| *other == text)?);
         Some(())
     };
@@ -119,7 +119,7 @@ pub(super) fn lost(
 }
 
 pub(super) fn comments<'t>(tree: &'t Tree<'_>) -> impl Iterator<Item = &'t str> {
-    let text = |place: &Span| tree.text().get(place.start as usize..place.end as usize);
+    let text = |place: &Span| tree.text().get(place.bytes());
     tree.comments().iter().filter_map(text).map(str::trim_end)
 }
 

@@ -9,6 +9,7 @@ mod fitting;
 mod help;
 mod installs;
 mod keys;
+mod line;
 mod lost_null;
 mod merge;
 mod offers;

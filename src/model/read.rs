@@ -161,7 +161,7 @@ fn collect(
 /// The number that an OpenShift Template fills in for `${{NAME}}`, unless it is told another one.
 fn default_in(template: Node<'_>, field: &Field<i64>) -> Option<Spanned<i64>> {
     let Field::Unknown(Spanned { span, .. }) = field else { return None };
-    let written = template.whole_text().get(span.start as usize..span.end as usize)?;
+    let written = template.whole_text().get(span.bytes())?;
     let name = written.trim_matches(['"', '\'', '$', '{', '}']);
     let mut parameters = template.get("parameters")?.value.items();
     let value = text(parameters.find(|it| text(*it, "name").is_some_and(|own| own.value == name))?, "value")?;

@@ -84,3 +84,18 @@ fn an_overlay_may_take_the_patches_from_an_order() {
     assert_eq!(with("namespace: us"), "info");
     assert_eq!(with("patches: [{target: {name: apps}, patch: '- {op: remove, path: /spec/patches}'}]"), "error");
 }
+
+#[test]
+fn flux_may_put_an_image_with_a_shell_in_the_place_of_one_without() {
+    let web = "apiVersion: apps/v1\nkind: Deployment\nmetadata: {name: web}\nspec:\n  replicas: 2\n  \
+               selector: {matchLabels: {app: web}}\n  template:\n    metadata: {labels: {app: web}}\n    \
+               spec: {containers: [{name: web, image: 'gcr.io/distroless/static:nonroot', \
+               lifecycle: {preStop: {exec: {command: [sh, -c, sleep 5]}}}}]}\n";
+    for (change, is_mended) in [("newName: debian, newTag: '13'", true), ("newTag: latest", false)] {
+        let order = flux("./apps", &format!("images: [{{name: gcr.io/distroless/static, {change}}}]"));
+        let folder = project(&[("lameduck.yaml", ""), ("apps/web/web.yaml", web), ("eu/apps.yaml", &order)]);
+        let (_, report, _) = run(&folder, &["--select=prestop-needs-shell-in-image", "--output-format=concise"]);
+        assert!(report.starts_with("apps/web/web.yaml:"), "{report}");
+        assert_eq!(report.contains("on the way to the cluster"), is_mended, "{report}");
+    }
+}

@@ -3,7 +3,7 @@
 
 use super::arithmetic::{Round, resolve};
 use crate::cluster::{Cluster, Feature, Floor, Of, RolloutNumbers, WorkloadRef};
-use crate::model::{Amount, Budget, Selector, Spanned, WorkloadKind};
+use crate::model::{Amount, Body, Budget, Object, Selector, Spanned, WorkloadKind};
 use crate::source::Span;
 
 /// The limit that a budget sets.
@@ -373,6 +373,13 @@ impl Limit<'_> {
             Self::Neither | Self::Unknown => false,
         }
     }
+}
+
+/// Whether a budget allows an eviction however many pods there are, once its amount is valid.
+pub(crate) fn always_lets_one_go(budget: &Object) -> bool {
+    let Body::Budget(budget) = &budget.body else { return false };
+    let is_some = |amount| matches!(as_meant(amount).value, Amount::Count(1..) | Amount::Percent(1..));
+    budget.min_available.is_absent() && budget.max_unavailable.set().is_some_and(is_some)
 }
 
 /// An amount without what makes it invalid: a number without its quotes, no more than all, no less than one.

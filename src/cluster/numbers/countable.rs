@@ -80,13 +80,12 @@ fn has_no_scale(workload: WorkloadRef<'_>) -> bool {
 /// Whether Kubernetes, Helm, Argo CD, werf or Kluctl deletes a Job when it has succeeded, or its budget with it, or only
 /// makes it when a release has failed.
 fn is_passing(workload: WorkloadRef<'_>) -> bool {
-    let is_rare = |hook: &str| hook.ends_with("-delete") || hook.ends_with("-rollback");
     let annotations = &workload.object.metadata.annotations;
     let mut policies = annotations.entries.iter().filter(|it| it.key.ends_with("delete-policy"));
-    matches!(workload.kind, WorkloadKind::Job | WorkloadKind::CronJob)
+    workload.is_job()
         && (!workload.time_to_live.is_absent()
             || workload.kept_jobs.known() == Some(&0)
-            || annotations.value("helm.sh/hook").is_some_and(|hooks| hooks.split(',').map(str::trim).all(is_rare))
+            || workload.is_hook_only_for(|event| event.ends_with("-delete") || event.ends_with("-rollback"))
             || matches!(annotations.value("argocd.argoproj.io/hook"), Some("PreDelete" | "SyncFail"))
             || policies.any(|it| it.value.known().is_some_and(|it| it.to_ascii_lowercase().contains("succeeded"))))
 }

@@ -333,7 +333,5 @@ fn is_told(container: ContainerRef<'_>, port: &PortRef) -> bool {
 
 /// Whether Helm or Argo CD runs a Job only before its release has a Service, or when that is removed.
 fn runs_without_release(job: WorkloadRef<'_>) -> bool {
-    let hooks = job.object.metadata.annotations.value("helm.sh/hook");
-    hooks.is_some_and(|hooks| hooks.split(',').map(str::trim).all(|it| it == "pre-install" || it.ends_with("-delete")))
-        || job.is_left_out_by_argo_cd()
+    job.is_hook_only_for(|event| event == "pre-install" || event.ends_with("-delete")) || job.is_left_out_by_argo_cd()
 }

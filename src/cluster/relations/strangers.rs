@@ -79,7 +79,7 @@ impl Stranger {
                 of_pods.collect()
             }
             Body::Other | Body::Postgres(_) if is_custom(object.group()) => {
-                let document = text.get(object.span.start as usize..object.span.end as usize);
+                let document = text.get(object.span.bytes());
                 document.and_then(|document| Self::of_custom(object, document)).unwrap_or_default()
             }
             _ => Vec::new(),

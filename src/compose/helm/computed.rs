@@ -161,5 +161,5 @@ fn is_same(one: Node<'_>, other: Node<'_>) -> bool {
 }
 
 fn range(span: Span) -> Range<usize> {
-    span.start as usize..span.end as usize
+    span.bytes()
 }

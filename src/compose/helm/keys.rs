@@ -190,7 +190,7 @@ pub(super) fn all<'f>(
 ) -> impl Iterator<Item = (&'f str, Span)> {
     files.iter().filter_map(move |file| {
         let place = place_of(file, &from_file(below, path, file)?)?;
-        Some((file.text.get(place.start as usize..place.end as usize)?, place))
+        Some((file.text.get(place.bytes())?, place))
     })
 }
 

@@ -41,9 +41,7 @@ pub(super) fn offers(chart: &Chart<'_>, templates: &Templates<'_>) -> Vec<Offer>
         let (name, place) = keys::find_whole(below, &beside, &files);
         let place = place?;
         let texts = chart.values.iter().filter(|file| file.source == place.source);
-        let (_, value) = texts
-            .filter_map(|file| file.text.get(place.start as usize..place.end as usize))
-            .find_map(|it| it.split_once(": "))?;
+        let (_, value) = texts.filter_map(|file| file.text.get(place.bytes())).find_map(|it| it.split_once(": "))?;
         let value = value.trim_matches(['"', '\'']);
         let harmless = if value.ends_with('%') { 50 } else { 1 };
         (value.trim_end_matches('%').parse::<u32>().ok()? > harmless)

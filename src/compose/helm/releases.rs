@@ -391,7 +391,7 @@ impl Release {
 
 /// A text of the same length in which only one piece is left, so that its places are those of the whole.
 pub fn only(text: &str, place: Span) -> String {
-    let keep = place.start as usize..place.end as usize;
+    let keep = place.bytes();
     let piece = text.get(keep.clone()).unwrap_or("");
     // The blanks in front of the first key count.
     blank(text.get(..keep.start).unwrap_or("")) + piece
@@ -446,7 +446,7 @@ mod tests {
         let alone = only(text, release.inline.places[0]);
         let parsed = yaml::parse(SourceId(0), &alone, 0..crate::source::to_u32(alone.len()));
         let place = parsed.trees[0].root().get("web").unwrap().key_span;
-        assert_eq!(&text[place.start as usize..place.end as usize], "web");
+        assert_eq!(&text[place.bytes()], "web");
     }
 
     #[test]

@@ -103,7 +103,7 @@ impl<'s> Kustomize<'s> {
 
     /// What stands at a place in a file that was read.
     pub fn text_at(&self, place: Span) -> Option<&'s str> {
-        self.input(place.source)?.text.get(place.start as usize..place.end as usize)
+        self.input(place.source)?.text.get(place.bytes())
     }
 
     pub(super) fn input(&self, source: SourceId) -> Option<Input<'s>> {

@@ -42,9 +42,9 @@ impl<'s> Order<'s> {
         documents.iter().flat_map(specs).map(|spec| Self { input, spec }).collect()
     }
 
-    /// What it changes beyond names, labels and images: its patches, components and numbers of replicas.
+    /// What it changes beyond names and labels: its patches, components, numbers of replicas and images.
     pub(crate) fn patches(&self) -> impl Iterator<Item = &Node<'s>> {
-        ["patches", "components", "replicas"].into_iter().flat_map(|name| items(&self.spec, name))
+        ["patches", "components", "replicas", "images"].into_iter().flat_map(|name| items(&self.spec, name))
     }
 
     /// Whether another one has the same.

@@ -246,7 +246,7 @@ enum Carrier {
 impl Carrier {
     /// Finds the lines of a value's text in the file.
     fn of(input: Input<'_>, place: Span, text: &str) -> Self {
-        let written = input.text.get(place.start as usize..place.end as usize).unwrap_or("");
+        let written = input.text.get(place.bytes()).unwrap_or("");
         if let Some(at) = written.find(text).filter(|_| !text.is_empty()) {
             return Self::Lines(input.source, vec![(0, place.start + to_u32(at))]);
         }
@@ -375,7 +375,7 @@ impl<'s> Reader<'s, '_> {
     }
 
     fn slice(&self, place: Span) -> &'s str {
-        self.input.text.get(place.start as usize..place.end as usize).unwrap_or("")
+        self.input.text.get(place.bytes()).unwrap_or("")
     }
 }
 

@@ -35,14 +35,11 @@ impl Project<'_> {
             ));
             finding.repair = None;
         } else if let Some(File { source, .. }) = loose() {
-            finding.help = finding.help.take().map(|help| format!("{help}; not where `{}` is applied", source.path));
-            finding.repair = None;
+            leave_to_hand(finding, &format!("not where `{}` is applied", source.path));
         } else if let Some(chart) = alike.iter().find_map(|it| self.chart_of_budgets(built, subject, &releases(it))) {
             leave_to(chart, finding);
         } else if let Some(other) = finding.repair.as_ref().and_then(|_| selected_too()) {
-            let name = other.name();
-            finding.help = finding.help.take().map(|help| format!("{help}; leave out those of `{name}` by a label"));
-            finding.repair = None;
+            leave_to_hand(finding, &format!("leave out those of `{}` by a label", other.name()));
         }
         true
     }
@@ -65,6 +62,11 @@ impl Project<'_> {
 
 /// No pod with two budgets is evicted.
 fn leave_to(chart: &str, finding: &mut Finding) {
-    finding.help = finding.help.take().map(|help| format!("{help}; not where `{chart}` is installed"));
+    leave_to_hand(finding, &format!("not where `{chart}` is installed"));
+}
+
+/// Adds to the help what no repair can mind.
+fn leave_to_hand(finding: &mut Finding, note: &str) {
+    finding.help = finding.help.take().map(|help| format!("{help}; {note}"));
     finding.repair = None;
 }

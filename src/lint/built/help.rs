@@ -46,7 +46,7 @@ impl Carrier<'_> {
         let is_of_line =
             ["remove it,", "remove the line", "remove the annotation"].iter().any(|it| help.starts_with(it))
                 || help.ends_with(", remove it");
-        let line = self.text().get(place.start as usize..place.end as usize);
+        let line = self.text().get(place.bytes());
         let marked = || line?.split(':').next();
         // Another value of these is right where it is.
         let at_fault = || marked().and_then(|key| if [GRACE, "paused"].contains(&key) { line } else { Some(key) });
@@ -88,7 +88,7 @@ impl Carrier<'_> {
             if self.project.file(id).and_then(File::whole_text).is_some_and(|text| text.contains("/preStop/exec/")) {
                 return Some(noted(help, &format!("by an operation in `{patch}`, in place of the one on its command")));
             }
-            let hook = self.text().get(place.start as usize..place.end as usize)?;
+            let hook = self.text().get(place.bytes())?;
             let action =
                 ["tcpSocket", "httpGet"].into_iter().find(|it| hook.contains(&format!("{it}:"))).unwrap_or("exec");
             return Some(noted(help, &format!("in `{patch}`, with `{action}: null`")));

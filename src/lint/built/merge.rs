@@ -1,22 +1,17 @@
 //! One finding for all that is built from a line, which says where it holds.
 
-use std::cell::LazyCell;
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::defaults::BY_SCRIPT;
-use super::variants::{self, LEAVE, agreed, differs_in_numbers, is_one};
-use super::{ASK_FOR_BUDGET, nulls};
+use super::line::{Line, NAMED, lies_in, renderings};
+use super::variants::{self, agreed, differs_in_numbers, is_one};
 use crate::cluster::{OTHER_IMAGE, are_namesakes, is_for_users};
-use crate::compose::kustomize::OTHER_WORKLOADS;
 use crate::finding::{Label, Severity};
 use crate::lint::Project;
 use crate::lint::worlds::Worlds;
-use crate::lint::worlds::world::World;
-use crate::repair::Repair;
 use crate::report::{Built, Diagnostic, Root};
-use crate::rule::{Group, Rule};
 use crate::source::{SourceId, Span};
-use crate::words::{AT_LINE, IN_ARGO_CD, count, list, noted};
+use crate::words::list;
 
 impl Project<'_> {
     /// Puts findings of one rule at one place together, and says where they hold.
@@ -130,88 +125,19 @@ impl Project<'_> {
             let users = users_of(id);
             let is_chart = users.iter().any(|world| world.rendering.is_chart);
             let what = if is_chart { "renderings" } else { "overlays" };
-            // Releases whose values are not known are called as their chart is.
-            let renderings = |counts: &dyn Fn(&World) -> bool| {
-                users.iter().filter(|it| counts(it)).map(|it| &it.rendering.name).collect::<BTreeSet<_>>().len()
-            };
-            built.of = if is_chart { renderings(&|_| true) } else { users.len() };
+            built.of = if is_chart { renderings(users.iter().copied()) } else { users.len() };
             let file = self.file(id).map_or("", |file| &file.source.path);
             let names: BTreeSet<&str> = built.roots.iter().map(|root| root.name.as_str()).collect();
-            let help = diagnostic.finding.help.as_deref().unwrap_or_default();
-            let takes_away = super::taken_away(help);
-            // Others may have their data where the line says.
-            let moves_data = diagnostic.rule.id == "database-without-volume" && help.contains("mount the volume");
-            let is_edit = moves_data || EDITS.iter().any(|verb| help.starts_with(verb));
-            // The strategy that is wrong for most may be the only one for the rest, and so may a field that is refused.
-            let few =
-                if moves_data || diagnostic.rule.group == Group::Rollout || diagnostic.rule.id == "object-rejected" {
-                    built.of
-                } else {
-                    built.of.div_ceil(2)
-                };
-            // What a definition prints is only known where something was found.
-            let prints = |world: &World| world.rendering.places.pieces().iter().any(|it| it.place.source == id);
-            let printers = LazyCell::new(|| renderings(&|world| file.contains("/_") || prints(world)));
-            if !is_chart
-                && names.len() < built.of
-                && leaves_others_alone(diagnostic.rule, diagnostic.finding.span, users, &names)
-            {
-                // The others delete the object.
-            } else if diagnostic.finding.repair.is_none() && help.contains(AT_LINE) {
-                // No overlay changes a script of the image.
-            } else if !is_chart && names.len() < built.of && (advised == built.of || are_all_on_top(users, &names)) {
-                // Wherever it is changed, they get the change, or are told the same. But they may have made one of their own.
-                diagnostic.finding.repair = None;
-            } else if is_chart && ADDING.contains(&diagnostic.rule.id) && names.len() < *printers {
-                let others = count(*printers - names.len(), "other rendering");
-                diagnostic.finding.help =
-                    Some(noted(help, &format!("only for these values: it may not suit {others}")));
-            } else if is_chart && help.starts_with("delete ") && names.len() < built.of {
-                let others = count(built.of - names.len(), "other rendering");
-                diagnostic.finding.help = Some(noted(help, &format!("only by these values: {others} may need it")));
-            } else if is_chart && is_edit && names.len() < few.min(*printers) {
-                let others = count(*printers - names.len(), "other rendering");
-                diagnostic.finding.help =
-                    Some(noted(help, &format!("only for these values: {others} may need this line as it is")));
-            } else if names.len() < built.of && !is_chart && names.iter().all(|name| lies_in(file, name)) {
-                // The file is in that folder already.
-                diagnostic.finding.repair = None;
-                let others = count(built.of - names.len(), "other overlay");
-                let note = |help: &mut String| *help = noted(help, &format!("that changes {others}, too"));
-                diagnostic.finding.help.iter_mut().filter(|_| is_edit).for_each(note);
-            } else if names.len() < built.of && !is_chart && ![LEAVE, IN_ARGO_CD].iter().any(|it| help.starts_with(it))
-            {
-                let heir = match diagnostic.rule.id {
-                    "missing-pdb" => on_top(users, &names, "kind: PodDisruptionBudget"),
-                    "missing-prestop-delay" => on_top(users, &names, "preStop:"),
-                    _ => None,
-                };
-                let names = lowest(users, &names);
-                let more = names.len().saturating_sub(NAMED);
-                let names: Vec<String> = names.iter().take(NAMED).map(|name| format!("`{name}`")).collect();
-                let mut note = format!("other overlays use this file, too, so change it in {}", names.join(", "));
-                if more > 0 {
-                    note.push_str(&format!(" and {more} more"));
-                }
-                let repair = diagnostic.finding.repair.take();
-                let removed = repair.iter().flat_map(Repair::removed).chain(takes_away.filter(|_| repair.is_none()));
-                let help = super::in_layer(help);
-                let nulls = nulls(&help, removed);
-                match diagnostic.object.as_ref().filter(|it| OTHER_WORKLOADS.contains(&it.kind.as_str())) {
-                    Some(object) if diagnostic.container.is_some() => {
-                        note.push_str(&format!(
-                            ", by a JSON patch: another may replace all containers of a {}",
-                            object.kind
-                        ));
-                    }
-                    _ => note.extend(nulls.map(|nulls| format!(", with {nulls}"))),
-                }
-                note.extend(heir.map(|heir| format!("; `{heir}` builds on that, and may then have two")));
-                diagnostic.finding.help = Some(if help.is_empty() { note } else { noted(&help, &note) });
+            let line = Line { rule: diagnostic.rule, file, users, names, of: built.of };
+            if is_chart {
+                line.mind_renderings(&mut diagnostic.finding);
+            } else {
+                let of_container = diagnostic.object.as_ref().filter(|_| diagnostic.container.is_some());
+                line.mind_overlays(&mut diagnostic.finding, advised, of_container);
             }
             let changed = diagnostic.finding.repair.iter().flat_map(|repair| &repair.changes);
             let mut others = changed.map(|change| change.base().source).filter(|changed| *changed != id);
-            if others.any(|changed| names.len() < users_of(changed).len()) {
+            if others.any(|changed| line.names.len() < users_of(changed).len()) {
                 // What this overlay lacks, others that use the file may have.
                 diagnostic.finding.repair = None;
             }
@@ -274,43 +200,6 @@ fn name_others(diagnostic: &mut Diagnostic, all: &BTreeSet<(String, Severity)>) 
     }
 }
 
-/// Whether only the named ones of some overlays keep the object at a place. A new budget would stay in the others, and their
-/// patches would miss an object of another kind or version.
-fn leaves_others_alone(rule: &Rule, place: Span, users: &[&World], names: &BTreeSet<&str>) -> bool {
-    rule.group != Group::Input
-        && !ASK_FOR_BUDGET.contains(&rule.id)
-        && users.iter().all(|user| names.contains(user.rendering.name.as_str()) == user.may_have_object_at(place))
-}
-
-/// Whether each of some overlays is among the named ones, or begins with one of these.
-fn are_all_on_top(users: &[&World], names: &BTreeSet<&str>) -> bool {
-    let named = || users.iter().filter(|world| names.contains(world.rendering.name.as_str()));
-    users.iter().all(|user| named().any(|below| below.rendering.inputs.is_subset(&user.rendering.inputs)))
-}
-
-/// One of some overlays that begins with a named one, and adds to it something with a certain word.
-fn on_top<'w>(users: &[&'w World], names: &BTreeSet<&str>, word: &str) -> Option<&'w str> {
-    let (named, others): (Vec<&World>, Vec<&World>) =
-        users.iter().partition(|it| names.contains(it.rendering.name.as_str()));
-    let count = |world: &World| world.file.source.text.matches(word).count();
-    let adds = |upper: &&World| {
-        named.iter().any(|it| it.rendering.inputs.is_subset(&upper.rendering.inputs) && count(it) < count(upper))
-    };
-    others.into_iter().find(adds).map(|upper| upper.rendering.name.as_str())
-}
-
-/// Those of some overlays that are not built upon another one of them, and so get no change from there.
-fn lowest<'n>(users: &[&World], names: &BTreeSet<&'n str>) -> Vec<&'n str> {
-    /// Each is held against each.
-    const MOST: usize = 64;
-    let named: Vec<_> = users.iter().map(|it| &it.rendering).filter(|it| names.contains(it.name.as_str())).collect();
-    let is_on_top = |name: &&str| {
-        let Some(upper) = named.iter().find(|it| it.name == *name) else { return false };
-        named.iter().any(|it| it.inputs.len() < upper.inputs.len() && it.inputs.is_subset(&upper.inputs))
-    };
-    names.iter().copied().filter(|name| named.len() > MOST || !is_on_top(name)).collect()
-}
-
 /// The end of a place: it is the same for a value and for a field with its key.
 fn end(place: Span) -> (SourceId, u32) {
     (place.source, place.end)
@@ -354,19 +243,6 @@ fn is_same_object(one: &Diagnostic, other: &Diagnostic) -> bool {
     let (Some(one), Some(other)) = (&one.built, &other.built) else { return false };
     one.roots.iter().any(|root| other.roots.iter().any(|other| root.object == other.object))
 }
-
-fn lies_in(file: &str, folder: &str) -> bool {
-    file.strip_prefix(folder).is_some_and(|rest| rest.starts_with('/'))
-}
-
-/// Rules that ask for something of which a second one is refused, or blocks.
-const ADDING: &[&str] = &["missing-pdb", "missing-prestop-delay"];
-
-/// How help begins that names a line to write.
-const EDITS: &[&str] = &["add `", "below `", "remove `", "set `", "write `"];
-
-/// How many applications are named.
-const NAMED: usize = 3;
 
 /// Where a finding holds, unless its file belongs to one application only and lies in its folder. Those that have it with
 /// other numbers are named with these.

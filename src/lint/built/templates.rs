@@ -204,7 +204,7 @@ impl Carrier<'_> {
         let (key, _) = help.strip_prefix("write `").filter(|_| help.contains("` in both: "))?.split_once(": ")?;
         let object = locate::object_at(&self.world.file, place)?.span;
         let mut twice = self.world.file.problems.iter().filter(|it| is_written_twice(it) && object.contains(it.span));
-        twice.any(|it| self.text().get(it.span.start as usize..it.span.end as usize) == Some(key)).then_some(key)
+        twice.any(|it| self.text().get(it.span.bytes()) == Some(key)).then_some(key)
     }
 
     /// The block of the values that holds nothing but the key which has set a place.
@@ -255,7 +255,7 @@ impl Carrier<'_> {
 
     /// Whether Helm has made something else of what the values have: `1.1` of `1.10`, `1e+06` of a million, `true` of `yes`.
     fn is_printed_otherwise(&self, place: Span) -> bool {
-        let printed = self.text().get(place.start as usize..place.end as usize);
+        let printed = self.text().get(place.bytes());
         let keys = self.remarks(place).filter(|it| it.is_key());
         keys.filter_map(|it| self.written(it.place)?.split_once(": "))
             .any(|(_, set)| !set.trim().starts_with(['"', '\'']) && Some(set.trim()) != printed)
@@ -337,7 +337,7 @@ impl Carrier<'_> {
 
     /// The marks that have come to stand right behind what a key has set: `{{-` joins lines.
     fn tail_behind_value(&self, place: Span) -> Option<&str> {
-        let printed = self.text().get(place.start as usize..place.end as usize)?;
+        let printed = self.text().get(place.bytes())?;
         let (_, set) = self.written(self.remarks(place).find(|it| it.is_key())?.place)?.split_once(": ")?;
         let tail = printed.strip_prefix(set).filter(|_| set.parse::<i64>().is_ok())?;
         (!tail.is_empty() && tail.chars().all(|mark| ",;\\}".contains(mark))).then_some(tail)
@@ -350,7 +350,7 @@ impl Carrier<'_> {
 
     /// Help that sets the field at a place, with the key that the values have for it: `replicaCount: 2`.
     fn by_key(&self, help: &str, place: Span) -> Option<String> {
-        let (field, value) = self.text().get(place.start as usize..place.end as usize)?.split_once(": ")?;
+        let (field, value) = self.text().get(place.bytes())?.split_once(": ")?;
         let remark = self.remarks(place).find(|it| it.is_key())?;
         let (key, set) = self.written(remark.place)?.split_once(": ")?;
         // Argo CD and helmfile have a single value behind `value`, whatever its key is.
@@ -416,7 +416,7 @@ impl Carrier<'_> {
 
     /// What stands at a place of the files.
     pub(super) fn written(&self, place: Span) -> Option<&str> {
-        self.project.file(place.source)?.whole_text()?.get(place.start as usize..place.end as usize)
+        self.project.file(place.source)?.whole_text()?.get(place.bytes())
     }
 
     /// Whether a place stands for a chart that is packed, so that only `Chart.yaml` has one for it.

@@ -128,7 +128,7 @@ impl Carrier<'_> {
     fn quotes_kept(&self, rule: &str, place: Span) -> Option<String> {
         const OF_VALUES: &[&str] = &["object-rejected", "pdb-rejected", "update-strategy-rejected", "wrong-type"];
         let place = OF_VALUES.contains(&rule).then_some(place)?;
-        let built = self.text().get(place.start as usize..place.end as usize)?.rsplit(' ').next()?;
+        let built = self.text().get(place.bytes())?.rsplit(' ').next()?;
         let written = self.written(self.world.origin(place))?.rsplit(' ').next()?;
         (written.parse::<i64>().is_ok() && built == format!("\"{written}\"")).then(|| {
             "take the quotes off the value that this replaces, or write it by a JSON patch: Kustomize keeps them"
@@ -167,7 +167,7 @@ impl Carrier<'_> {
     /// Labels for all give a selector to each `Service`, also to that of Knative.
     fn selector_added(&self, object: &Object, place: Span) -> Option<String> {
         let is_it = matches!(&object.body, Body::Workload(it) if it.kind == WorkloadKind::KnativeService)
-            && self.text().get(place.start as usize..place.end as usize)? == "selector"
+            && self.text().get(place.bytes())? == "selector"
             && is_kustomization(self.project.file(self.world.origin(place).source)?.source.location());
         let help = "Kustomize adds it with these labels, and a Service of Knative has none: take `/spec/selector` away by \
                     `op: remove` in `patchesJson6902`, which comes after them";

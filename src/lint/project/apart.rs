@@ -5,10 +5,10 @@ use std::cell::LazyCell;
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::run::starts_pods;
-use crate::cluster::guards;
+use crate::cluster::{always_lets_one_go, guards};
 use crate::lint::File;
 use crate::lint::worlds::Worlds;
-use crate::model::{Amount, Body, Object};
+use crate::model::{Body, Object};
 use crate::report::{Diagnostic, ObjectName};
 
 /// With how many workloads of its namespace a budget is compared.
@@ -56,21 +56,11 @@ fn at_stake<'o>(worlds: &'o Worlds, files: &[Option<&'o File>]) -> BTreeSet<Name
             }
             for (other, workload) in guarded {
                 let has_budget = || together.get(*other).into_iter().flatten().any(|it| guards(it, workload));
-                if !lets_one_go(budget) || has_budget() {
+                if !always_lets_one_go(budget) || has_budget() {
                     found.extend([name(budget), name(workload)]);
                 }
             }
         }
     }
     found
-}
-
-/// Whether a budget allows an eviction however many pods there are.
-fn lets_one_go(budget: &Object) -> bool {
-    let Body::Budget(budget) = &budget.body else { return false };
-    let is_some = |amount: &Amount| match amount {
-        Amount::Count(number) | Amount::Percent(number) => *number > 0,
-        Amount::Text(text) => text.parse::<u32>().is_ok_and(|number| number > 0),
-    };
-    budget.min_available.is_absent() && budget.max_unavailable.known().is_some_and(is_some)
 }

@@ -37,7 +37,7 @@ pub(super) fn settle(diagnostics: &mut [Diagnostic], repositories: &Repositories
             }
             "wrong-type" if message.ends_with("an integer") || message.ends_with("a quantity") => by_word(message),
             "backend-port-unresolved" | "service-target-port-unresolved" => by_word(message),
-            "kustomization-refused" => source.text.get(span.start as usize..span.end as usize).and_then(by_word),
+            "kustomization-refused" => source.text.get(span.bytes()).and_then(by_word),
             "pdb-blocks-eviction" if message.contains("`minAvailable: 1` of 1 pod") => {
                 related.first().and_then(|pods| scaler_of(pods.span, file_at(pods.span)?, repositories))
             }
@@ -66,7 +66,7 @@ fn replacer_of(fault: &str, place: Span, source: &Source, repositories: &Reposit
 
 /// The value at a place, if that is a word.
 fn word_at(place: Span, source: &Source) -> Option<&str> {
-    let written = source.text.get(place.start as usize..place.end as usize)?;
+    let written = source.text.get(place.bytes())?;
     let word = written.split_once(": ").map_or(written, |(_, value)| value).trim_matches(['"', '\'']);
     Some(word).filter(|it| it.len() >= SHORTEST && it.starts_with(char::is_alphabetic))
 }

@@ -186,7 +186,7 @@ fn substituter(diagnostic: &Diagnostic, source: &Source, repositories: &Reposito
     let Finding { span, message, .. } = &diagnostic.finding;
     let (text, file) = match diagnostic.rule.id {
         "prestop-unexpanded-variable" => (message.as_str(), ""),
-        "kustomization-refused" => (source.text.get(span.start as usize..span.end as usize)?, "kustomization."),
+        "kustomization-refused" => (source.text.get(span.bytes())?, "kustomization."),
         _ => return None,
     };
     let fills = |line: &str| line.contains("envsubst") && line.contains(file);

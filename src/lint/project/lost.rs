@@ -29,7 +29,7 @@ pub(super) fn settle(diagnostics: &mut [Diagnostic], worlds: Option<&Worlds>, fi
         let Some(file) = files.get(place.source.0 as usize).copied().flatten() else { continue };
         let view = file.source.view_at(place.start);
         let key = place.counted_from(view.start);
-        let key = view.text.get(key.start as usize..key.end as usize).unwrap_or("").trim_matches(['"', '\'']);
+        let key = view.text.get(key.bytes()).unwrap_or("").trim_matches(['"', '\'']);
         let is_built = |worlds: &Worlds| {
             worlds.fate(file.id).is_some()
                 || worlds.is_input(file.id)

@@ -73,7 +73,7 @@ impl Charts {
 
     /// What stands at a place.
     pub(in crate::lint) fn text(&self, place: Span) -> Option<&str> {
-        self.get(place.source)?.text.get(place.start as usize..place.end as usize)
+        self.get(place.source)?.text.get(place.bytes())
     }
 
     fn place(&self, place: Span) -> Span {

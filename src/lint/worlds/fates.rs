@@ -435,7 +435,7 @@ fn opening(message: &str) -> &str {
 
 /// Whether a kustomization has a list of what belongs to it twice: `kustomize build` takes only the last.
 fn loses_a_list(file: &File) -> bool {
-    let key = |place: Span| file.source.text.get(place.start as usize..place.end as usize).unwrap_or("");
+    let key = |place: Span| file.source.text.get(place.bytes()).unwrap_or("");
     let is_list = |problem: &Problem| {
         problem.kind == ProblemKind::DuplicateKey && ["resources", "bases", "components"].contains(&key(problem.span))
     };

@@ -72,6 +72,6 @@ impl<'f> Paths<'f> {
 
     /// What stands at a place.
     pub(in crate::lint) fn text(&self, place: Span) -> Option<&'f str> {
-        self.texts.get(place.source)?.text.get(place.start as usize..place.end as usize)
+        self.texts.get(place.source)?.text.get(place.bytes())
     }
 }

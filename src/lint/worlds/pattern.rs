@@ -26,7 +26,7 @@ impl Pattern {
     /// That of a folder in a file's orders; `None` where its path is known.
     pub(in crate::lint) fn of(file: &File, folder: &Folder) -> Option<Self> {
         let place = folder.path.span().filter(|_| folder.path.is_unknown())?;
-        let path = file.whole_text().and_then(|text| text.get(place.start as usize..place.end as usize));
+        let path = file.whole_text().and_then(|text| text.get(place.bytes()));
         Some(Self::new(top(file), path.unwrap_or("").trim_matches(['"', '\''])))
     }
 

@@ -55,7 +55,7 @@ impl World {
 
     /// A place in the text, without the line break that may end a value.
     pub(in crate::lint) fn range(&self, place: Span) -> Range<u32> {
-        let text = self.file.source.text.get(place.start as usize..place.end as usize).unwrap_or("");
+        let text = self.file.source.text.get(place.bytes()).unwrap_or("");
         let blank = text.len() - text.trim_end().len();
         place.start..place.end.saturating_sub(to_u32(blank)).max(place.start)
     }

@@ -112,7 +112,7 @@ impl Workshop<'_> {
     /// What an edit replaces, if it is one of a chart's own values.
     fn replaced_in_values(&self, edit: &Edit) -> Option<&str> {
         let values = self.sources.get(edit.span.source).filter(|source| source.location().ends_with("/values.yaml"))?;
-        values.text.get(edit.span.start as usize..edit.span.end as usize)
+        values.text.get(edit.span.bytes())
     }
 
     /// The template of the object that a finding is about, if an edit for it is one of the chart.
