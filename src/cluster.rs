@@ -76,7 +76,7 @@ pub use relations::exposure::Exposure;
 pub(crate) use relations::kustomize::is_kustomization;
 pub use relations::live::Moment;
 pub(crate) use relations::live::seen as seen_in_cluster;
-pub(crate) use relations::loose::guards;
+pub(crate) use relations::loose::{OF_RELEASE, labels_of, may_guard, may_scale};
 pub use relations::members::MissedMember;
 pub use relations::missed_target::MissedTarget;
 pub use relations::mixed::{Strangeness, Stranger};

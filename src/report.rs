@@ -139,6 +139,11 @@ pub struct Root {
 }
 
 impl Diagnostic {
+    /// Whether its rule wants something changed, in a chart or elsewhere.
+    pub(crate) fn has_repair(&self) -> bool {
+        self.finding.repair.is_some() || self.built.iter().any(|built| !built.wishes.is_empty())
+    }
+
     /// Leaves it to a person, in a chart as well.
     pub(crate) fn drop_repair(&mut self) {
         self.finding.repair = None;

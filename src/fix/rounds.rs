@@ -280,6 +280,8 @@ const STALLS: &[&str] =
 enum Turn {
     /// Of what is refused.
     Form,
+    /// The same in what was built: its build has worked so far.
+    Built,
     /// Of fields without which the object is refused.
     Required,
     /// Of fields that some clients drop, so that the object may run without them.
@@ -288,10 +290,11 @@ enum Turn {
 }
 
 impl Turn {
-    fn of(Diagnostic { rule, finding, .. }: &Diagnostic) -> Self {
+    fn of(Diagnostic { rule, finding, built, .. }: &Diagnostic) -> Self {
         match rule.id {
             "misspelled-field" if finding.message.contains(REQUIRED) => Self::Required,
             "misspelled-field" => Self::Spelling,
+            _ if reveals(rule) && built.is_some() => Self::Built,
             _ if reveals(rule) => Self::Form,
             _ => Self::Rest,
         }
@@ -303,7 +306,8 @@ impl Turn {
         let goes = |least| fix >= Some(least);
         let is_news = rule.group != Group::Input || rule.id == "kustomization-refused";
         match self {
-            Self::Form => WORSE_THAN_REFUSAL.contains(&rule.id) && !goes(least),
+            Self::Built if rule.id == "kustomization-refused" => true,
+            Self::Form | Self::Built => WORSE_THAN_REFUSAL.contains(&rule.id) && !goes(least),
             Self::Required => is_news && !goes(Applicability::Safe),
             Self::Spelling => (is_news || rule.id == "object-rejected") && !goes(Applicability::Safe),
             Self::Rest => true,
@@ -325,22 +329,22 @@ fn brings_harm<'r>(
 ) -> bool {
     let mut hidden = spoken_for(fixed.iter().copied());
     hidden.retain(|(rule, _)| !WORSE_THAN_REFUSAL.contains(rule));
+    // An info may be an error that is only old, or kept quiet. A warning of a block is of one that is not always there.
+    let is_mild = |it: &Diagnostic| it.severity == Severity::Warning && WORSE_THAN_REFUSAL.contains(&it.rule.id);
     let mut known: BTreeMap<_, usize> = BTreeMap::new();
-    for instance in before.into_iter().flat_map(instances) {
-        *known.entry(instance).or_default() += 1;
+    for diagnostic in before {
+        instances(diagnostic).for_each(|instance| *known.entry((instance, is_mild(diagnostic))).or_default() += 1);
     }
+    let mut excuses = |key| known.get_mut(&key).filter(|count| **count > 0).map(|count| *count -= 1).is_some();
     let counts = |it: &&Diagnostic| {
         let blocks = || WORSE_THAN_REFUSAL.contains(&it.rule.id) || STALLS.contains(&it.rule.id);
         (it.severity == Severity::Error || it.severity == Severity::Warning && blocks())
             && !hidden.contains(&(it.rule.id, it.object.as_ref()))
     };
-    after.into_iter().filter(counts).flat_map(instances).any(|instance| match known.get_mut(&instance) {
-        Some(count) if *count > 0 => {
-            *count -= 1;
-            false
-        }
-        _ => true,
-    })
+    after
+        .into_iter()
+        .filter(counts)
+        .any(|it| !instances(it).all(|instance| is_mild(it) && excuses((instance, true)) || excuses((instance, false))))
 }
 
 /// A finding once for each overlay or rendering that it holds in: one in staging is no excuse for one in production.

@@ -281,7 +281,6 @@ impl<'f> Project<'f> {
                 if dropped::depends_on_applier(rule, &finding) {
                     self.tell_who_applies(&mut finding);
                 }
-                self.mind_charts_of_budgets(rule, &mut finding);
                 // Beside a forgotten file a budget that is built has more pods than are written there.
                 let miscounts = || rule.id == BLOCKS_DRAINS && of.is_some_and(|id| self.fate(id) == Some(Fate::Built));
                 let finds_pods = || (rule.id == NO_PODS || miscounts()) && self.guards_what_is_built(&finding);
@@ -339,7 +338,7 @@ impl<'f> Project<'f> {
         self.merge_built(&mut diagnostics, &silenced);
         if let Some(worlds) = self.worlds {
             unbuilt::settle(&mut diagnostics, worlds, &self.files);
-            apart::settle(&mut diagnostics, worlds, &self.files);
+            apart::settle(&mut diagnostics, worlds, self);
         }
         printed.unwrap_or_default().tell_once(&mut diagnostics);
         weigh::tell_excuses(&mut diagnostics);

@@ -176,10 +176,7 @@ fn a_blocked_drain_in_staging_excuses_none_in_production() {
 #[test]
 fn a_warning_of_a_block_counts_against_a_fix() {
     for (least, is_mended) in [(3, true), (2, false)] {
-        let scaler = format!(
-            "apiVersion: autoscaling/v2\nkind: HorizontalPodAutoscaler\nmetadata: {{name: shop, namespace: prod}}\nspec:\n  \
-             scaleTargetRef: {{apiVersion: apps/v1, kind: Deployment, name: shop}}\n  minReplicas: '{least}'\n  maxReplicas: 5\n"
-        );
+        let scaler = autoscaler("shop", &format!("'{least}'"), "5");
         let all = [shop("", ""), budget("shop", "shop", "minAvailable: 2"), scaler].join("---\n");
         let diff = run(&project(&[("shop.yaml", &all)]), &["--diff", "--select", "wrong-type"]).1;
         assert_eq!(diff.contains("+  minReplicas"), is_mended, "{diff}");
@@ -229,5 +226,88 @@ fn no_refusal_is_mended_into_a_block_between_two_builds() {
             let diff = run(&project, &["--diff", "--select", "wrong-type,pdb-rejected"]).1;
             assert_eq!(!diff.is_empty(), is_mended, "{pods}, {amount}, {recipe}: {diff}");
         }
+    }
+}
+
+/// What the fixes of all rules make of two kustomizations. Without a `namespace` their applier gives them one.
+fn apart(namespace: &str, app: &str, policy: &str) -> String {
+    let files = [app, policy].map(|text| text.replace(", namespace: prod", ""));
+    let recipe = format!("{namespace}\nresources: [all.yaml]\n");
+    let project = project(&[
+        ("app/kustomization.yaml", &recipe),
+        ("app/all.yaml", &files[0]),
+        ("policy/kustomization.yaml", &recipe),
+        ("policy/all.yaml", &files[1]),
+    ]);
+    run(&project, &["--diff", "--unsafe-fixes"]).1
+}
+
+fn autoscaler(name: &str, least: &str, most: &str) -> String {
+    format!(
+        "apiVersion: autoscaling/v2\nkind: HorizontalPodAutoscaler\nmetadata: {{name: {name}, namespace: prod}}\nspec:\n  \
+         scaleTargetRef: {{apiVersion: apps/v1, kind: Deployment, name: shop}}\n  minReplicas: {least}\n  maxReplicas: {most}\n"
+    )
+}
+
+#[test]
+fn pods_get_no_second_budget_beside_one_that_is_applied_apart() {
+    const ADDED: &str = "+kind: PodDisruptionBudget";
+    let app = shop("replicas: 3", "");
+    for namespace in ["namespace: prod", ""] {
+        assert!(apart(namespace, &app, &budget("all", "till", "maxUnavailable: 1")).contains(ADDED));
+        assert!(!apart(namespace, &app, &budget("all", "shop", "maxUnavailable: 1")).contains(ADDED));
+    }
+    let for_all = budget("all", "shop", "maxUnavailable: 1").replace("{app: shop}", "{}");
+    assert!(!apart("namespace: prod", &app, &for_all).contains(ADDED));
+}
+
+#[test]
+fn nothing_is_mended_into_a_block_or_a_rival_of_what_is_applied_apart() {
+    let with = |pods: &str, more: &str| format!("{}---\n{more}", shop(pods, ""));
+    let [own, other] = ["shop", "all"].map(|name| budget(name, "shop", "maxUnavailable: 1"));
+    let keeps_two = budget("all", "shop", "minAvailable: 2");
+    let old = |budget: &str| budget.replace("policy/v1", "policy/v1beta1");
+    let per_node = shop("", "").replace("Deployment", "DaemonSet");
+    let scaled = with("", &autoscaler("shop", "2", "6"));
+    for (app, policy, line, is_mended) in [
+        (shop("replicas: 3", ""), old(&other), "+apiVersion", true),
+        (shop("replicas: 2", ""), old(&keeps_two), "+apiVersion", false),
+        (shop("replicas: 3", ""), format!("{own}---\n{}", old(&other)), "+apiVersion", false),
+        (per_node, old(&other), "+apiVersion", false),
+        (shop("replicas: 2", ""), keeps_two.replace("Available", "Availble"), "+  minAvailable", false),
+        (with("replicas: 3", &own), other.replace("selector", "selecter"), "+  selector", false),
+        (with("replicas: 3", &budget("shop", "shpo", "maxUnavailable: 1")), other.clone(), "+  selector", false),
+        (with("replicas: 4", &own), autoscaler("shop", "'2'", "6"), "+  minReplicas", true),
+        (with("replicas: 4", &keeps_two), autoscaler("shop", "'2'", "6"), "+  minReplicas", false),
+        (with("replicas: 4", &autoscaler("shop", "'2'", "6")), keeps_two.clone(), "+  minReplicas", false),
+        (scaled, autoscaler("by-cpu", "'2'", "6"), "+  minReplicas", false),
+    ] {
+        for namespace in ["namespace: prod", ""] {
+            let diff = apart(namespace, &app, &policy);
+            assert_eq!(diff.contains(line), is_mended, "{namespace}\n{app}---\n{policy}\n{diff}");
+        }
+    }
+}
+
+#[test]
+fn a_block_at_the_minimum_excuses_none_that_lasts() {
+    for (most, is_mended) in [("'5'", true), ("'2'", false)] {
+        let all = [shop("", ""), budget("shop", "shop", "minAvailable: 2"), autoscaler("shop", "2", most)];
+        let diff = run(&project(&[("shop.yaml", &all.join("---\n"))]), &["--diff", "--select", "wrong-type"]).1;
+        assert_eq!(diff.contains("+  maxReplicas"), is_mended, "{diff}");
+    }
+}
+
+#[test]
+fn no_refusal_is_mended_into_a_build_that_fails() {
+    let test = "patches: [{target: {kind: Deployment}, patch: '- {op: test, path: /spec/replicas, value: \"3\"}'}]\n";
+    for (patches, is_mended) in [("", true), (test, false)] {
+        let project = project(&[
+            ("base/kustomization.yaml", "resources: [shop.yaml]\n"),
+            ("base/shop.yaml", &shop("replicas: '3'", "")),
+            ("production/kustomization.yaml", &format!("resources: [../base]\n{patches}")),
+        ]);
+        let diff = run(&project, &["--diff"]).1;
+        assert_eq!(diff.contains("+  replicas: 3"), is_mended, "{diff}");
     }
 }

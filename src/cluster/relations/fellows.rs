@@ -1,10 +1,11 @@
 //! What an object that is applied beside these, in the same namespace, changes about one of them.
 
+use super::loose::{self, labels_of, may_scale};
 use super::release::lasting;
 use super::select::{Match, matches};
 use crate::cluster::{Cluster, Of, WorkloadRef};
 use crate::finding::{Finding, Subject};
-use crate::model::{Body, Labels, Object, Selector};
+use crate::model::{Body, Object, Selector};
 
 /// What a finding takes for absent.
 #[derive(Copy, Clone, PartialEq, Eq)]
@@ -61,7 +62,7 @@ impl Cluster<'_> {
                 .is_some_and(|(it, labels)| !it.is_empty() && matches(it, labels) == Match::Yes)
         };
         match (absent, &other.body) {
-            (Absent::Budget, _) => selects(other.selector(), own),
+            (Absent::Budget, _) => loose::selects(other, own),
             (Absent::Pods, Body::Workload(parked)) if parked.replicas.known() == Some(&0) => false,
             (Absent::Pods, _) => {
                 selects(own.selector(), other) && !self.budget_of(id).is_some_and(|it| it.blocks_always())
@@ -81,18 +82,7 @@ impl Cluster<'_> {
                 budget.into_iter().flat_map(|it| self.workloads_of_budget(it)).chain(self.workload(id)).any(has_more)
             }
             (Absent::Autoscaler, _) => false,
-            (Absent::Target, _) => {
-                let Body::Autoscaler(body) = &own.body else { return false };
-                body.target.as_ref().is_some_and(|target| {
-                    target.name.known().is_some_and(|name| name == other.name())
-                        && target.kind.known().map_or("Deployment", String::as_str) == other.kind.value
-                })
-            }
+            (Absent::Target, _) => may_scale(own, other),
         }
     }
-}
-
-fn labels_of(object: &Object) -> Option<&Labels> {
-    let Body::Workload(workload) = &object.body else { return None };
-    workload.template.as_ref().map(|template| &template.labels)
 }

@@ -1,15 +1,15 @@
-//! Budgets that are applied by themselves, and pods that are built without them: only their namespace and labels tell that
-//! they belong together.
+//! Budgets and autoscalers that are applied by themselves, and pods that are built without them: only their namespace, labels
+//! and names tell that they belong together.
 
 use super::select::{Match, matches};
+use crate::cluster::Cluster;
 use crate::cluster::ask::budget;
-use crate::cluster::{Cluster, Of};
 use crate::finding::Subject;
-use crate::model::{Body, Budget, Object};
+use crate::model::{Body, Labels, Object};
 use crate::source::SourceId;
 
 /// Labels that charts give the name of their release.
-pub(in crate::cluster) const OF_RELEASE: &[&str] = &["app.kubernetes.io/instance", "release"];
+pub(crate) const OF_RELEASE: &[&str] = &["app.kubernetes.io/instance", "release"];
 
 impl Cluster<'_> {
     /// The files of those of these budgets that guard the pods of a workload that belongs to others.
@@ -28,26 +28,8 @@ impl Cluster<'_> {
         releases: &[&str],
         mut others: impl Iterator<Item = &'o Object>,
     ) -> bool {
-        let workload = workload.object().and_then(|id| self.workload(id));
-        let Some(pods) = workload.and_then(|workload| self.template_of(workload)) else { return false };
-        let is_met = |(key, value): (&str, &str)| {
-            // Flux puts a namespace in front.
-            OF_RELEASE.contains(&key) && releases.iter().any(|name| value.ends_with(name))
-                || pods.labels.value(key) == Some(value)
-        };
-        others.any(|object| {
-            let Body::Budget(budget) = &object.body else { return false };
-            budget.selector.as_ref().is_some_and(|it| it.wanted().next().is_some() && it.wanted().all(is_met))
-        })
-    }
-
-    /// A budget that guards none of these pods, and may guard those of a workload of a chart, wherever that is installed.
-    pub(crate) fn loose_guard_of(&self, chart: &Cluster<'_>, workload: Subject, releases: &[&str]) -> Option<&Object> {
-        let may_guard = |it: &Of<'_, Budget>| {
-            self.workloads_of_budget(*it).next().is_none()
-                && chart.may_be_guarded_by(workload, releases, std::iter::once(it.object))
-        };
-        self.linked(&self.all.others, budget).find(may_guard).map(|it| it.object)
+        let workload = workload.object().and_then(|id| self.object(id));
+        workload.is_some_and(|workload| others.any(|budget| may_guard(budget, workload, releases)))
     }
 
     /// Whether a budget guards pods of some other objects.
@@ -58,11 +40,44 @@ impl Cluster<'_> {
 }
 
 /// Whether a budget certainly guards the pods of a workload, as far as both say where they are.
-pub(crate) fn guards(budget: &Object, object: &Object) -> bool {
-    let (Body::Budget(spec), Body::Workload(workload)) = (&budget.body, &object.body) else { return false };
-    let selector = spec.selector.as_ref().filter(|selector| !selector.is_empty());
-    let labels = workload.template.as_ref().map(|template| &template.labels);
-    budget.namespace().is_some()
-        && budget.namespace() == object.namespace()
-        && selector.zip(labels).is_some_and(|(selector, labels)| matches(selector, labels) == Match::Yes)
+fn guards(budget: &Object, workload: &Object) -> bool {
+    budget.namespace().is_some() && budget.namespace() == workload.namespace() && selects(budget, workload)
+}
+
+/// Whether it does if both come to one namespace. `releases` are the names of the workload's chart where that is installed.
+pub(crate) fn may_guard(budget: &Object, workload: &Object, releases: &[&str]) -> bool {
+    let (Body::Budget(spec), Some(labels)) = (&budget.body, labels_of(workload)) else { return false };
+    let is_met = |(key, value): (&str, &str)| {
+        // Flux puts a namespace in front.
+        OF_RELEASE.contains(&key) && releases.iter().any(|name| value.ends_with(name))
+            || labels.value(key) == Some(value)
+    };
+    let Some(selector) = &spec.selector else { return false };
+    if selector.wanted().next().is_none() {
+        // In the wrong namespace it would be taken for the budget of all.
+        return guards(budget, workload);
+    }
+    selects(budget, workload) || !releases.is_empty() && selector.wanted().all(is_met)
+}
+
+/// Whether an autoscaler names a workload.
+pub(crate) fn may_scale(autoscaler: &Object, workload: &Object) -> bool {
+    let Body::Autoscaler(body) = &autoscaler.body else { return false };
+    body.target.as_ref().is_some_and(|target| {
+        target.name.known().is_some_and(|name| name == workload.name())
+            && target.kind.known().map_or("Deployment", String::as_str) == workload.kind.value
+    })
+}
+
+/// Whether a budget selects the labels of a workload's pods. An empty selector takes all of them, but none before `policy/v1`.
+pub(super) fn selects(budget: &Object, workload: &Object) -> bool {
+    let Body::Budget(spec) = &budget.body else { return false };
+    let selector = spec.selector.as_ref().filter(|selector| !(selector.is_empty() && spec.v1beta1));
+    selector.zip(labels_of(workload)).is_some_and(|(selector, labels)| matches(selector, labels) == Match::Yes)
+}
+
+/// The labels of a workload's pods.
+pub(crate) fn labels_of(object: &Object) -> Option<&Labels> {
+    let Body::Workload(workload) = &object.body else { return None };
+    workload.template.as_ref().map(|template| &template.labels)
 }

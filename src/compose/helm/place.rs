@@ -152,7 +152,8 @@ pub fn place(name: &str, plain: &str, marked: &[Instance], chart: &Chart<'_>, wa
         let moved = |place: &Range<u32>| {
             let moved = |at: u32| (at - range.start).saturating_add(to_u32(start));
             (range.start <= place.start && place.end <= range.end).then(|| {
-                let blank = plain.get(place.bytes()).map_or(0, |s| s.len() - s.trim_end().len());
+                let blank =
+                    plain.get(place.start as usize..place.end as usize).map_or(0, |s| s.len() - s.trim_end().len());
                 moved(place.start)..moved(place.end - to_u32(blank))
             })
         };

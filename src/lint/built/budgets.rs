@@ -3,9 +3,8 @@
 use super::fellows::Fellows;
 use crate::cluster::Cluster;
 use crate::finding::Finding;
+use crate::lint::Project;
 use crate::lint::worlds::world::World;
-use crate::lint::{File, Project};
-use crate::rule::Rule;
 use crate::source::SourceId;
 
 impl Project<'_> {
@@ -18,14 +17,7 @@ impl Project<'_> {
         fellows: &Fellows<'_>,
     ) -> bool {
         let subject = finding.subject;
-        let releases = |world: &World| -> Vec<&str> {
-            world.rendering.orders.iter().filter_map(|id| self.file(*id)).flat_map(File::names).collect()
-        };
-        let is_beside = |world: &&World| self.is_guarded_beside(world, built, subject, &releases(world));
-        let loose = || {
-            let mut charts = alike.iter().filter(|world| world.rendering.is_chart);
-            self.file(charts.find_map(|it| self.cluster.loose_guard_of(built, subject, &releases(it)))?.span.source)
-        };
+        let is_beside = |world: &&World| self.is_guarded_beside(world, built, subject, &self.names_of_releases(world));
         let unapplied: Option<Vec<_>> = self.cluster.guards_of(built, subject).map(|id| self.unapplied(id)).collect();
         let Some(unapplied) = unapplied.filter(|_| !alike.iter().any(is_beside)) else { return false };
         let selected_too = || alike.iter().find_map(|world| fellows.selected_too(world, built, subject));
@@ -34,22 +26,12 @@ impl Project<'_> {
                 "`{path}` has one, which {who} does not apply: name it in `resources`, if it lets a pod go"
             ));
             finding.repair = None;
-        } else if let Some(File { source, .. }) = loose() {
-            leave_to_hand(finding, &format!("not where `{}` is applied", source.path));
-        } else if let Some(chart) = alike.iter().find_map(|it| self.chart_of_budgets(built, subject, &releases(it))) {
-            leave_to(chart, finding);
         } else if let Some(other) = finding.repair.as_ref().and_then(|_| selected_too()) {
-            leave_to_hand(finding, &format!("leave out those of `{}` by a label", other.name()));
+            let name = other.name();
+            finding.help = finding.help.take().map(|help| format!("{help}; leave out those of `{name}` by a label"));
+            finding.repair = None;
         }
         true
-    }
-
-    /// Fits the help of such a finding about pods that are applied as they are written.
-    pub(in crate::lint) fn mind_charts_of_budgets(&self, rule: &Rule, finding: &mut Finding) {
-        let asks = rule.id == "missing-pdb";
-        if let Some(chart) = asks.then(|| self.chart_of_budgets(&self.cluster, finding.subject, &[])).flatten() {
-            leave_to(chart, finding);
-        }
     }
 
     /// Who builds a kustomization that leaves out a file which nobody else applies, and the file's path.
@@ -58,15 +40,4 @@ impl Project<'_> {
         let is_by_hand = self.repositories.as_ref().is_some_and(|(all, _)| all.is_applied(source.location()));
         (!is_by_hand).then_some((who, &source.path))
     }
-}
-
-/// No pod with two budgets is evicted.
-fn leave_to(chart: &str, finding: &mut Finding) {
-    leave_to_hand(finding, &format!("not where `{chart}` is installed"));
-}
-
-/// Adds to the help what no repair can mind.
-fn leave_to_hand(finding: &mut Finding, note: &str) {
-    finding.help = finding.help.take().map(|help| format!("{help}; {note}"));
-    finding.repair = None;
 }

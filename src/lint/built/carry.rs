@@ -397,7 +397,7 @@ impl<'w> Carrier<'w> {
             pieces.get(before.checked_sub(1)?).filter(|key| is_key(key.end))
         };
         let key = begins.filter(|key| !is_whole && key.start == inner.start && is_key(key.end)).or_else(before)?;
-        Some(text.get(key.bytes())?.trim_matches(['"', '\'']))
+        Some(text.get(key.start as usize..key.end as usize)?.trim_matches(['"', '\'']))
     }
 
     /// The field of a mapping in a file, if it is there.

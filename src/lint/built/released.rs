@@ -61,12 +61,9 @@ impl Project<'_> {
         }
     }
 
-    /// A chart without pods that has a budget for a workload, whose releases have some names if it is of a chart, too.
-    pub(super) fn chart_of_budgets(&self, cluster: &Cluster<'_>, workload: Subject, releases: &[&str]) -> Option<&str> {
-        let mut charts = self.charts().filter(|it| it.workloads().next().is_none());
-        charts
-            .find(|it| cluster.may_be_guarded_by(workload, releases, it.file.objects.iter()))
-            .map(|it| &*it.rendering.name)
+    /// What a chart may be called where it is installed.
+    pub(in crate::lint) fn names_of_releases(&self, world: &World) -> Vec<&str> {
+        world.rendering.orders.iter().filter_map(|id| self.file(*id)).flat_map(File::names).collect()
     }
 
     /// Whether each order of a chart has a budget beside it that may guard a workload, whose releases have some names.

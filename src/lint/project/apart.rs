@@ -1,66 +1,111 @@
-//! Budgets that are applied apart from their pods. No rule sees the two together, so none tells whether drains go on once both
-//! are accepted.
+//! Budgets and autoscalers that are applied apart from their pods. No rule sees them together, so none tells what a fix of one
+//! does to the others.
+
+mod meetings;
 
 use std::cell::LazyCell;
 use std::collections::{BTreeMap, BTreeSet};
 
+use self::meetings::{All, Meeting, Placed};
+use super::Project;
 use super::run::starts_pods;
-use crate::cluster::{always_lets_one_go, guards};
-use crate::lint::File;
+use crate::cluster::always_lets_one_go;
+use crate::lint::built::ASK_FOR_BUDGET;
 use crate::lint::worlds::Worlds;
-use crate::model::{Body, Object};
-use crate::report::{Diagnostic, ObjectName};
+use crate::model::{Body, WorkloadKind};
+use crate::report::Diagnostic;
+use crate::words::noted;
 
-/// With how many workloads of its namespace a budget is compared.
-const MOST: usize = 1000;
+const BUDGET: &str = "PodDisruptionBudget";
 
-const APART: &str = "a budget and its pods are applied apart, and may block drains once both are accepted";
+const MAY_BLOCK: &str =
+    "pods are applied apart from a budget or an autoscaler, and may block drains once all are accepted";
 
-/// The kind, the namespace and the name of an object.
-type Name<'o> = (&'o str, &'o str, &'o str);
+const MAY_OVERLAP: &str = "pods that it may select then have a budget that is applied apart from them";
 
-/// Leaves it to a person to mend the refusal of either.
-pub(super) fn settle(diagnostics: &mut [Diagnostic], worlds: &Worlds, files: &[Option<&File>]) {
-    let at_stake = LazyCell::new(|| at_stake(worlds, files));
-    let mends =
-        |it: &&mut Diagnostic| it.finding.repair.is_some() && (starts_pods(it.rule) || it.rule.id == "pdb-rejected");
-    for diagnostic in diagnostics.iter_mut().filter(mends) {
-        let built = diagnostic.built.iter().flat_map(|built| &built.roots).filter_map(|root| root.object.as_ref());
-        let is_at_stake = |it: &ObjectName| at_stake.contains(&(&it.kind, &it.namespace, &it.name));
-        if built.chain(&diagnostic.object).any(is_at_stake) {
+/// What an object is built in, if in anything, and its kind, namespace and name.
+type Name<'o> = (Option<&'o str>, &'o str, &'o str, &'o str);
+
+/// Leaves it to a person to make such a fix.
+pub(super) fn settle(diagnostics: &mut [Diagnostic], worlds: &Worlds, project: &Project<'_>) {
+    if worlds.built().next().is_none() {
+        return;
+    }
+    let stakes = LazyCell::new(|| Stakes::new(&All::new(worlds, project)));
+    for diagnostic in diagnostics.iter_mut().filter(|it| !it.is_live) {
+        let rule = diagnostic.rule;
+        if ASK_FOR_BUDGET.contains(&rule.id) || rule.id == "spread-counts-drained-nodes" {
+            // No pod with two budgets is evicted.
+            let Some(other) = names(diagnostic).find_map(|name| stakes.guarded.get(&name)) else { continue };
+            let note = format!("no second budget where `{other}` is applied");
+            diagnostic.finding.help = diagnostic.finding.help.as_deref().map(|help| noted(help, &note));
             diagnostic.drop_repair();
-            diagnostic.finding.by_hand = Some(APART);
+        } else if let Some(why) = diagnostic.has_repair().then(|| obstacle(diagnostic, &stakes)).flatten() {
+            diagnostic.drop_repair();
+            diagnostic.finding.by_hand = Some(why);
         }
     }
 }
 
-/// Such budgets and their workloads, where the amount may leave none to spare, or the pods have another budget.
-fn at_stake<'o>(worlds: &'o Worlds, files: &[Option<&'o File>]) -> BTreeSet<Name<'o>> {
-    let plain = files.iter().flatten().filter(|file| worlds.fate(file.id).is_none() && !file.is_template());
-    let built = worlds.built().map(|world| world.file.objects.iter().collect());
-    let together: Vec<Vec<&Object>> = built.chain([plain.flat_map(|file| &file.objects).collect()]).collect();
-    let mut workloads: BTreeMap<Option<&str>, Vec<(usize, &Object)>> = BTreeMap::new();
-    for (number, objects) in together.iter().enumerate() {
-        for object in objects.iter().filter(|it| matches!(it.body, Body::Workload(_))) {
-            workloads.entry(object.namespace()).or_default().push((number, object));
-        }
+/// What speaks against the fix of a finding.
+fn obstacle<'o>(
+    diagnostic: &Diagnostic,
+    stakes: &LazyCell<Stakes<'o>, impl FnOnce() -> Stakes<'o>>,
+) -> Option<&'static str> {
+    let rule = diagnostic.rule;
+    let is_budget = diagnostic.object.as_ref().is_some_and(|it| it.kind == BUDGET);
+    let spells_budget = is_budget && rule.id == "misspelled-field";
+    let lets_count = starts_pods(rule) || rule.id == "pdb-rejected" || spells_budget;
+    let selects_anew = rule.id == "pdb-selects-nothing" || spells_budget;
+    if lets_count && names(diagnostic).any(|name| stakes.fragile.contains(&name)) {
+        return Some(MAY_BLOCK);
     }
-    let name = |it: &'o Object| (it.kind.as_str(), it.namespace().unwrap_or(""), it.name());
-    let mut found = BTreeSet::new();
-    for (number, objects) in together.iter().enumerate().filter(|_| together.len() > 1) {
-        for budget in objects.iter().filter(|it| matches!(it.body, Body::Budget(_))) {
-            let near = workloads.get(&budget.namespace()).into_iter().flatten().take(MOST);
-            let guarded: Vec<_> = near.filter(|(_, workload)| guards(budget, workload)).collect();
-            if guarded.iter().any(|(own, _)| *own == number) {
-                continue;
-            }
-            for (other, workload) in guarded {
-                let has_budget = || together.get(*other).into_iter().flatten().any(|it| guards(it, workload));
-                if !always_lets_one_go(budget) || has_budget() {
-                    found.extend([name(budget), name(workload)]);
-                }
+    let is_beside_guarded = |(unit, ..): Name<'_>| stakes.guarded.keys().any(|(other, ..)| *other == unit);
+    (selects_anew && names(diagnostic).any(is_beside_guarded)).then_some(MAY_OVERLAP)
+}
+
+/// The object of a finding, in all that it is built in.
+fn names(diagnostic: &Diagnostic) -> impl Iterator<Item = Name<'_>> {
+    let roots = diagnostic.built.iter().flat_map(|built| &built.roots);
+    let built = roots.filter_map(|root| Some((Some(root.name.as_str()), root.object.as_ref()?)));
+    let plain = diagnostic.object.iter().filter(|_| diagnostic.built.is_none()).map(|object| (None, object));
+    built.chain(plain).map(|(unit, it)| (unit, it.kind.as_str(), it.namespace.as_str(), it.name.as_str()))
+}
+
+/// The objects that fixes have to mind.
+#[derive(Default)]
+struct Stakes<'o> {
+    /// Workloads that may have a budget elsewhere, and where.
+    guarded: BTreeMap<Name<'o>, &'o str>,
+    /// All that may be part of a block.
+    fragile: BTreeSet<Name<'o>>,
+}
+
+impl<'o> Stakes<'o> {
+    fn new(all: &All<'o>) -> Self {
+        let name = |it: &Placed<'o>| -> Name<'o> {
+            (it.unit, it.object.kind.as_str(), it.object.namespace().unwrap_or(""), it.object.name())
+        };
+        let mut stakes = Self { fragile: all.aimless().map(name).collect(), ..Self::default() };
+        for meeting @ Meeting { workload, budgets, autoscalers } in &all.meetings() {
+            let foreign = budgets.iter().find(|budget| budget.unit != workload.unit);
+            stakes.guarded.extend(foreign.map(|budget| (name(workload), budget.path)));
+            if may_block(meeting) {
+                stakes.fragile.extend(budgets.iter().chain(autoscalers).chain([workload]).map(name));
             }
         }
+        stakes
     }
-    found
+}
+
+/// Whether there are two budgets or two autoscalers, or a budget whose amount may leave no pod to spare.
+fn may_block(Meeting { workload, budgets, autoscalers }: &Meeting<'_>) -> bool {
+    let are_several = |all: &[Placed<'_>]| all.array_windows().any(|[a, b]| a.object.name() != b.object.name());
+    let is_counted = matches!(&workload.object.body, Body::Workload(it) if !matches!(
+        it.kind,
+        WorkloadKind::CronJob | WorkloadKind::DaemonSet | WorkloadKind::Job | WorkloadKind::Pod
+    ));
+    are_several(budgets)
+        || are_several(autoscalers)
+        || budgets.iter().any(|budget| !(is_counted && always_lets_one_go(budget.object)))
 }

@@ -15,9 +15,7 @@ use crate::yaml::Value;
 
 /// Makes an info of each finding about something that a comment says is wanted.
 pub(super) fn settle<'f>(diagnostics: &mut [Diagnostic], file: impl Fn(SourceId) -> Option<&'f File>) {
-    let has_fix =
-        |it: &Diagnostic| it.finding.repair.is_some() || it.built.iter().any(|built| !built.wishes.is_empty());
-    let told = |it: &&mut Diagnostic| !it.is_live && (it.severity > Severity::Info || has_fix(it));
+    let told = |it: &&mut Diagnostic| !it.is_live && (it.severity > Severity::Info || it.has_repair());
     for diagnostic in diagnostics.iter_mut().filter(told) {
         let place = diagnostic.finding.span;
         // What a chart's values set is explained there.
@@ -102,7 +100,7 @@ pub(super) fn settle<'f>(diagnostics: &mut [Diagnostic], file: impl Fn(SourceId)
         }
         diagnostic.drop_repair();
     }
-    for diagnostic in diagnostics.iter_mut().filter(|it| has_fix(it)) {
+    for diagnostic in diagnostics.iter_mut().filter(|it| it.has_repair()) {
         let (rule, place) = (diagnostic.rule.id, diagnostic.finding.span);
         let is_explained = |file| {
             SWITCHES.contains(&rule) && reason_at(file, place, &|_| true).is_some()
