@@ -1,8 +1,10 @@
 //! Containers that do nothing but stay: somebody opens a shell in them, and nobody misses them.
 
-use super::own_image::OF_NEW_CHART;
 use crate::cluster::{Cluster, ContainerRef, WorkloadRef};
 use crate::model::{Action, Container};
+
+/// The image that `helm create` writes: the tag is the chart's `appVersion`.
+const OF_NEW_CHART: &str = "nginx:1.16.0";
 
 /// Words of a command that only waits; numbers come on top.
 const WAITING: &[&str] = &[

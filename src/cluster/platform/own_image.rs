@@ -23,10 +23,10 @@ pub(super) struct OwnImage {
     pub(super) has_dash: bool,
 }
 
-/// The image that `helm create` writes: the tag is the chart's `appVersion`.
-pub(super) const OF_NEW_CHART: &str = "nginx:1.16.0";
 /// Folders that say nothing about what is built in them.
 const PLAIN_FOLDERS: &[&str] = &["docker", "build", "container", "containers", "deploy", "deployment", "images", "src"];
+/// Endings and folders of Dockerfiles that only say that these are for users.
+const FOR_USERS: &[&str] = &["prod", "production", "release"];
 /// Endings of Dockerfiles that are not for users, or only help to build others.
 const OTHER_ENDS: &[&str] =
     &["dev", "development", "local", "test", "tests", "ci", "debug", "base", "builder", "build", "quick", "e2e"];
@@ -81,11 +81,11 @@ impl Cluster<'_> {
         Some((repository, path))
     }
 
-    /// Whether a container has the image that `helm create` writes, and is no nginx: it is alone in its pod, has no settings
+    /// Whether a container has the repository that `helm create` writes, and is no nginx: it is alone in its pod, has no settings
     /// for one, and other ports. Whoever installs the chart names the real image.
     pub(super) fn is_left_by_helm(&self, container: ContainerRef<'_>) -> bool {
         self.is_chart
-            && container.image() == Some(OF_NEW_CHART)
+            && container.image().is_some_and(|image| image.starts_with("nginx:"))
             && self.containers(container.workload).count() == 1
             && !container.mounts.iter().any(|it| it.path.contains("nginx"))
             && !container.ports.is_empty()
@@ -261,11 +261,10 @@ fn title<'r>(path: &'r str, repository: &'r Repository) -> Option<&'r str> {
     let ending = name.strip_prefix("Dockerfile.").or_else(|| name.strip_suffix(".Dockerfile"));
     match ending {
         Some(ending) if OTHER_ENDS.contains(&ending) => None,
-        Some(ending) if !matches!(ending, "prod" | "production" | "release") => Some(ending),
+        Some(ending) if !FOR_USERS.contains(&ending) => Some(ending),
         _ => {
-            let mut folders =
-                folders.rsplit('/').filter(|folder| !folder.is_empty() && !PLAIN_FOLDERS.contains(folder));
-            Some(folders.next().unwrap_or(&repository.name))
+            let is_name = |it: &&str| !it.is_empty() && !PLAIN_FOLDERS.contains(it) && !FOR_USERS.contains(it);
+            Some(folders.rsplit('/').find(is_name).unwrap_or(&repository.name))
         }
     }
 }
@@ -329,6 +328,7 @@ mod tests {
         for (path, expected) in [
             ("Dockerfile", Some("tide")),
             ("docker/Dockerfile", Some("tide")),
+            ("docker/production/Dockerfile", Some("tide")),
             ("api/docker/Dockerfile.prod", Some("api")),
             ("docker/web.Dockerfile", Some("web")),
             ("Dockerfile.dev", None),
