@@ -16,6 +16,7 @@ pub(super) mod updates;
 mod whole;
 pub(super) mod woken;
 
+use super::relations::release::lasting_labels;
 use std::time::Duration;
 
 use crate::cluster::numbers::sibling::is_for_work;
@@ -334,6 +335,12 @@ impl WorkloadRef<'_> {
     /// The labels that the workload itself selects its pods by, if they are known.
     pub fn own_labels(&self) -> Option<Value> {
         plain_labels(self.body.selector.as_ref()?)
+    }
+
+    /// The same, unless one changes with every release: a copy of that would soon select nothing.
+    pub(crate) fn lasting_own_labels(&self) -> Option<Value> {
+        let labels = &self.body.selector.as_ref()?.labels;
+        self.own_labels().filter(|_| lasting_labels(labels).entries.len() == labels.entries.len())
     }
 }
 

@@ -51,7 +51,7 @@ impl Stray<'_> {
             } else {
                 "select the labels of the pod template, or add these labels to it"
             })
-            .repair(self.labels.zip(workload.own_labels()).map(|((base, key), labels)| {
+            .repair(self.labels.zip(workload.lasting_own_labels()).map(|((base, key), labels)| {
                 Repair::risky("select the labels of the pods").replace(base, &[key], key, labels)
             })),
             NearMiss::OneLabel { key, named_by: Some(named_by), .. } => {

@@ -100,7 +100,9 @@ fn no_overlay_changes_a_script() {
 
 #[test]
 fn the_image_that_helm_create_left_stands_for_the_only_one() {
-    for (image, port, is_own) in [("nginx:1.16.0", "8080", true), ("nginx:1.0", "8080", true), ("nginx:1.16.0", "80", false)] {
+    for (image, port, is_own) in
+        [("nginx:1.16.0", "8080", true), ("nginx:1.0", "8080", true), ("nginx:1.16.0", "80", false)]
+    {
         let Some((project, write)) = begin_chart("chart") else { return };
         let web = format!("{WEB}---\n{SERVICE}").replace("example/tide:3f2c1ab", image).replace("8080", port);
         for (path, text) in

@@ -73,7 +73,7 @@ impl Cluster<'_> {
     }
 
     /// From where volumes of a class can be reached, by its provisioner or, without the class, by its name.
-    pub(super) fn reach_of(&self, class: Option<&str>) -> Reach {
+    pub(in crate::cluster) fn reach_of(&self, class: Option<&str>) -> Reach {
         let Some(class) = class else { return Reach::Everywhere };
         let provisioner = self.provisioner_of(class);
         let is_by_hand = |provisioner: &String| provisioner.ends_with("no-provisioner");

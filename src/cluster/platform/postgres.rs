@@ -1,6 +1,6 @@
 //! What CloudNativePG does at a drain: a standby takes over, and until then a budget keeps the primary.
 
-use crate::cluster::{Cluster, Of};
+use crate::cluster::{Cluster, Of, Reach};
 use crate::model::{Body, Postgres, names_file_system};
 
 /// Parts of the names of storage classes whose disks any node can attach.
@@ -25,6 +25,7 @@ impl Cluster<'_> {
         let class = database.storage_class.known().map_or("", String::as_str);
         let is_among = |words: &[&str]| class.split(['-', '.']).any(|part| words.contains(&part));
         !is_among(ON_NODE)
+            && self.reach_of(Some(class)) != Reach::Node
             && (names_file_system(class) || is_among(ON_NETWORK) || self.is_of_production(database.object))
     }
 }

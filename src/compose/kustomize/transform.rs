@@ -112,9 +112,7 @@ impl<'s> Kustomize<'s> {
         let new = state.problems.split_off(known);
         state.problems.extend(replacements::summed_up(new));
         transformers::transform(self, state, input, items(root, "transformers"), level);
-        for entry in items(root, "validators") {
-            state.open(entry.place, "a plugin");
-        }
+        transformers::validate(self, state, input, items(root, "validators"), level);
     }
 
     /// Whether a kustomization itself names the file of an object.

@@ -1,9 +1,9 @@
-//! `generators` and `transformers`: files that ask for what the fields of a kustomization do, with fields of their own.
+//! `generators`, `transformers` and `validators`: files that ask for what the fields of a kustomization do, with fields of their own.
 //! What asks for a plugin is open.
 
 use super::accumulate::Kustomize;
 use super::fields::Spec;
-use super::format::{entry, field, is_on, items, text};
+use super::format::{entry, field, help, is_on, items, refused, text};
 use super::generate::Kind;
 use super::names::{self, Subjects};
 use super::object::{Affix, Object};
@@ -13,6 +13,29 @@ use super::state::{Level, State};
 use super::transform::{set_image, set_marks, set_namespace, set_replicas};
 use crate::compose::Open;
 use crate::compose::value::{Node, Text};
+use crate::near::nearest;
+
+/// The kinds of `apiVersion: builtin`. Source: kustomize `api/internal/plugins/builtinhelpers/builtins.go`.
+const BUILT_IN: &[&str] = &[
+    "AnnotationsTransformer",
+    "ConfigMapGenerator",
+    "HashTransformer",
+    "HelmChartInflationGenerator",
+    "IAMPolicyGenerator",
+    "ImageTagTransformer",
+    "LabelTransformer",
+    "NamespaceTransformer",
+    "PatchJson6902Transformer",
+    "PatchStrategicMergeTransformer",
+    "PatchTransformer",
+    "PrefixSuffixTransformer",
+    "PrefixTransformer",
+    "ReplacementTransformer",
+    "ReplicaCountTransformer",
+    "SecretGenerator",
+    "SuffixTransformer",
+    "ValueAddTransformer",
+];
 
 /// Adds what generators make.
 pub(super) fn generate<'s>(
@@ -126,6 +149,19 @@ pub(super) fn transform<'s>(
     }
 }
 
+/// Leaves open what validators say.
+pub(super) fn validate<'s>(
+    build: &Kustomize<'s>,
+    state: &mut State<'s>,
+    input: Input<'s>,
+    entries: &[Node<'s>],
+    level: &Level<'_>,
+) {
+    for (_, _, place) in configurations(build, state, input, entries, level) {
+        state.open(place, "a plugin");
+    }
+}
+
 fn mark<'s>(state: &mut State<'s>, pairs: Option<&Node<'s>>, specs: &[Spec<'s>]) {
     if let Some(pairs) = pairs {
         set_marks(&mut state.objects, pairs, specs);
@@ -165,6 +201,13 @@ fn configurations<'s>(
         };
         let objects = super::resources::objects(&documents, item.place, state);
         found.extend(objects.into_iter().map(|object| (input, object, item.place)));
+    }
+    let is_unknown =
+        |(_, it, _): &mut Configuration<'_>| it.api_version() == "builtin" && !BUILT_IN.contains(&it.kind());
+    for (_, unknown, place) in found.extract_if(.., is_unknown) {
+        let way = nearest(unknown.kind(), BUILT_IN.iter().copied())
+            .map_or_else(|| "remove it".to_owned(), |kind| format!("write `kind: {kind}`"));
+        state.problems.push(help(refused(place, format!("Kustomize has no `{}` built in", unknown.kind())), way));
     }
     found
 }
