@@ -311,3 +311,33 @@ fn no_refusal_is_mended_into_a_build_that_fails() {
         assert_eq!(diff.contains("+  replicas: 3"), is_mended, "{diff}");
     }
 }
+
+#[test]
+fn a_budget_without_pods_is_for_others_whatever_folders_and_namesakes_say() {
+    let plain = |text: String| text.replace(", namespace: prod", "");
+    let recipe = || "resources: [all.yaml]\n".to_owned();
+    for (amount, is_mended) in [("maxUnavailable: 1", true), ("minAvailable: 2", false)] {
+        let (app, old) = (shop("replicas: 2", ""), budget("shop", "shop", amount).replace("/v1", "/v1beta1"));
+        let layouts = [
+            vec![("apps/shop/all.yaml", plain(app.clone())), ("platform/budgets/all.yaml", plain(old.clone()))],
+            vec![
+                ("apps/overlays/prod/kustomization.yaml", recipe()),
+                ("apps/overlays/prod/all.yaml", app.clone()),
+                ("clusters/main/all.yaml", old.clone()),
+                ("other/all.yaml", app.replace("prod", "other")),
+            ],
+        ];
+        for files in layouts {
+            let files: Vec<_> = files.iter().map(|(path, text)| (*path, text.as_str())).collect();
+            let diff = run(&project(&files), &["--diff"]).1;
+            assert_eq!(diff.contains("+apiVersion: policy/v1"), is_mended, "{files:?}: {diff}");
+        }
+    }
+}
+
+#[test]
+fn a_misspelled_budget_is_mended_in_place_of_a_new_one() {
+    let slip = budget("all", "shop", "maxUnavailable: 1").replace("selector", "selecter");
+    let diff = apart("namespace: prod", &shop("replicas: 3", ""), &slip);
+    assert!(diff.contains("+  selector") && !diff.contains("+kind: PodDisruptionBudget"), "{diff}");
+}

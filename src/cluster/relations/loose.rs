@@ -3,7 +3,7 @@
 
 use super::select::{Match, matches};
 use crate::cluster::Cluster;
-use crate::cluster::ask::budget;
+use crate::cluster::ask::{autoscaler, budget};
 use crate::finding::Subject;
 use crate::model::{Body, Labels, Object};
 use crate::source::SourceId;
@@ -32,6 +32,13 @@ impl Cluster<'_> {
         workload.is_some_and(|workload| others.any(|budget| may_guard(budget, workload, releases)))
     }
 
+    /// The budgets and autoscalers that find no workload among these.
+    pub(crate) fn without_pods(&self) -> impl Iterator<Item = &Object> {
+        let budgets = self.linked(&self.all.others, budget).filter(|it| self.workloads_of_budget(*it).next().is_none());
+        let scalers = self.linked(&self.all.others, autoscaler).filter(|it| self.workload_of_autoscaler(*it).is_none());
+        budgets.map(|it| it.object).chain(scalers.map(|it| it.object))
+    }
+
     /// Whether a budget guards pods of some other objects.
     pub(crate) fn guards_one_of<'o>(&self, subject: Subject, mut others: impl Iterator<Item = &'o Object>) -> bool {
         let budget = subject.object().and_then(|id| self.budget_of(id));
@@ -57,7 +64,9 @@ pub(crate) fn may_guard(budget: &Object, workload: &Object, releases: &[&str]) -
         // In the wrong namespace it would be taken for the budget of all.
         return guards(budget, workload);
     }
-    selects(budget, workload) || !releases.is_empty() && selector.wanted().all(is_met)
+    // A number in place of a label's value is unknown until it has its quotes.
+    matches(selector, labels) != Match::No && selector.wanted().any(is_met)
+        || !releases.is_empty() && selector.wanted().all(is_met)
 }
 
 /// Whether an autoscaler names a workload.

@@ -13,7 +13,6 @@ use super::state::{Level, State};
 use super::transform::{set_image, set_marks, set_namespace, set_replicas};
 use crate::compose::Open;
 use crate::compose::value::{Node, Text};
-use crate::near::nearest;
 
 /// The kinds of `apiVersion: builtin`. Source: kustomize `api/internal/plugins/builtinhelpers/builtins.go`.
 const BUILT_IN: &[&str] = &[
@@ -205,9 +204,26 @@ fn configurations<'s>(
     let is_unknown =
         |(_, it, _): &mut Configuration<'_>| it.api_version() == "builtin" && !BUILT_IN.contains(&it.kind());
     for (_, unknown, place) in found.extract_if(.., is_unknown) {
-        let way = nearest(unknown.kind(), BUILT_IN.iter().copied())
-            .map_or_else(|| "remove it".to_owned(), |kind| format!("write `kind: {kind}`"));
+        let way = meant(unknown.kind()).map_or_else(
+            || "write the kind that does this, or remove it".to_owned(),
+            |kind| format!("write `kind: {kind}`"),
+        );
         state.problems.push(help(refused(place, format!("Kustomize has no `{}` built in", unknown.kind())), way));
     }
     found
+}
+
+/// The kind that another one is a slip for. Their long endings make all of them look alike.
+fn meant(kind: &str) -> Option<&'static str> {
+    BUILT_IN.iter().copied().find(|known| strsim::osa_distance(&known.to_lowercase(), &kind.to_lowercase()) <= 2)
+}
+
+#[cfg(test)]
+mod tests {
+    #[test]
+    fn only_a_slip_leads_to_a_kind() {
+        assert_eq!(super::meant("LabelsTransformer"), Some("LabelTransformer"));
+        assert_eq!(super::meant("AnnotationTransformer"), Some("AnnotationsTransformer"));
+        assert_eq!(super::meant("NameTransformer"), None);
+    }
 }

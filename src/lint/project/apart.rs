@@ -28,9 +28,6 @@ type Name<'o> = (Option<&'o str>, &'o str, &'o str, &'o str);
 
 /// Leaves it to a person to make such a fix.
 pub(super) fn settle(diagnostics: &mut [Diagnostic], worlds: &Worlds, project: &Project<'_>) {
-    if worlds.built().next().is_none() {
-        return;
-    }
     let stakes = LazyCell::new(|| Stakes::new(&All::new(worlds, project)));
     for diagnostic in diagnostics.iter_mut().filter(|it| !it.is_live) {
         let rule = diagnostic.rule;
@@ -56,12 +53,15 @@ fn obstacle<'o>(
     let is_budget = diagnostic.object.as_ref().is_some_and(|it| it.kind == BUDGET);
     let spells_budget = is_budget && rule.id == "misspelled-field";
     let lets_count = starts_pods(rule) || rule.id == "pdb-rejected" || spells_budget;
-    let selects_anew = rule.id == "pdb-selects-nothing" || spells_budget;
     if lets_count && names(diagnostic).any(|name| stakes.fragile.contains(&name)) {
         return Some(MAY_BLOCK);
     }
-    let is_beside_guarded = |(unit, ..): Name<'_>| stakes.guarded.keys().any(|(other, ..)| *other == unit);
-    (selects_anew && names(diagnostic).any(is_beside_guarded)).then_some(MAY_OVERLAP)
+    let would_overlap = |(unit, _, namespace, _): Name<'_>| {
+        let mut beside = stakes.guarded.keys().filter(|it| (it.0, it.2) == (unit, namespace));
+        // A selector that misses a workload names it.
+        beside.any(|(.., name)| spells_budget || diagnostic.finding.message.contains(&format!("`{name}`")))
+    };
+    ((spells_budget || rule.id == "pdb-selects-nothing") && names(diagnostic).any(would_overlap)).then_some(MAY_OVERLAP)
 }
 
 /// The object of a finding, in all that it is built in.
@@ -86,11 +86,12 @@ impl<'o> Stakes<'o> {
         let name = |it: &Placed<'o>| -> Name<'o> {
             (it.unit, it.object.kind.as_str(), it.object.namespace().unwrap_or(""), it.object.name())
         };
-        let mut stakes = Self { fragile: all.aimless().map(name).collect(), ..Self::default() };
-        for meeting @ Meeting { workload, budgets, autoscalers } in &all.meetings() {
-            let foreign = budgets.iter().find(|budget| budget.unit != workload.unit);
-            stakes.guarded.extend(foreign.map(|budget| (name(workload), budget.path)));
-            if may_block(meeting) {
+        let mut stakes = Self::default();
+        for meeting in all.meetings() {
+            let Meeting { workload, budgets, autoscalers, apart } = &meeting;
+            let budget = apart.iter().find(|it| it.is_budget());
+            stakes.guarded.extend(budget.map(|budget| (name(workload), budget.source.path.as_str())));
+            if may_block(&meeting) {
                 stakes.fragile.extend(budgets.iter().chain(autoscalers).chain([workload]).map(name));
             }
         }
@@ -99,7 +100,7 @@ impl<'o> Stakes<'o> {
 }
 
 /// Whether there are two budgets or two autoscalers, or a budget whose amount may leave no pod to spare.
-fn may_block(Meeting { workload, budgets, autoscalers }: &Meeting<'_>) -> bool {
+fn may_block(Meeting { workload, budgets, autoscalers, .. }: &Meeting<'_>) -> bool {
     let are_several = |all: &[Placed<'_>]| all.array_windows().any(|[a, b]| a.object.name() != b.object.name());
     let is_counted = matches!(&workload.object.body, Body::Workload(it) if !matches!(
         it.kind,

@@ -1,14 +1,15 @@
-//! Which budgets and autoscalers may come to the pods of another build, or of plain files. A namespace that is not written may
-//! be any: Argo CD, Helm or kubectl gives it.
+//! Which budgets and autoscalers may come to the pods of another build, or of plain files far from them. A namespace that is
+//! not written may be any: Argo CD, Helm or kubectl gives it.
 
 use std::collections::BTreeMap;
 
 use foldhash::{HashMap, HashSet};
 
-use crate::cluster::{OF_RELEASE, are_other_places, is_patch, labels_of, may_guard, may_scale};
+use crate::cluster::{OF_RELEASE, Purpose, are_other_places, is_patch, labels_of, may_guard, may_scale};
 use crate::lint::Project;
 use crate::lint::worlds::Worlds;
 use crate::model::{Body, Object};
+use crate::source::{Source, Span};
 
 /// With how many workloads a budget or an autoscaler is compared.
 const MOST: usize = 1000;
@@ -19,10 +20,16 @@ pub(super) struct Placed<'o> {
     pub(super) object: &'o Object,
     /// The name of its build; none for all plain files.
     pub(super) unit: Option<&'o str>,
-    /// That name, or the path of its file.
-    pub(super) path: &'o str,
-    /// The same from the top of its project.
-    within_project: &'o str,
+    /// That build, or its file.
+    pub(super) source: &'o Source,
+    /// Whether pods that are not in sight may be applied with it.
+    is_open: bool,
+}
+
+impl Placed<'_> {
+    pub(super) fn is_budget(&self) -> bool {
+        matches!(self.object.body, Body::Budget(_))
+    }
 }
 
 /// A workload with all of its budgets and autoscalers, of which one at least is applied apart from it.
@@ -30,6 +37,8 @@ pub(super) struct Meeting<'o> {
     pub(super) workload: Placed<'o>,
     pub(super) budgets: Vec<Placed<'o>>,
     pub(super) autoscalers: Vec<Placed<'o>>,
+    /// Those that are.
+    pub(super) apart: Vec<Placed<'o>>,
 }
 
 /// What narrows down the workloads that an object may be for.
@@ -50,28 +59,31 @@ pub(super) struct All<'o> {
     others: Vec<Placed<'o>>,
     /// The kinds and names in each unit.
     names: HashSet<(Option<&'o str>, &'o str, &'o str)>,
+    /// The units with workloads.
+    with_pods: HashSet<Option<&'o str>>,
+    /// Where the plain budgets and autoscalers are for which the rules see no pods.
+    idle: HashSet<Span>,
     /// What each chart is called where it is installed.
     releases: HashMap<Option<&'o str>, Vec<&'o str>>,
 }
 
 impl<'o> All<'o> {
     pub(super) fn new(worlds: &'o Worlds, project: &'o Project<'_>) -> Self {
-        let mut all = Self::default();
+        let mut all = Self { idle: project.cluster.without_pods().map(|it| it.span).collect(), ..Self::default() };
+        if all.idle.is_empty() && worlds.built().next().is_none() {
+            return all;
+        }
         for world in worlds.built() {
-            let (path, within_project) = (world.rendering.name.as_str(), world.name_in_project());
-            world
-                .file
-                .objects
-                .iter()
-                .for_each(|object| all.add(Placed { object, unit: Some(path), path, within_project }));
+            let (unit, source) = (Some(world.rendering.name.as_str()), &world.file.source);
+            let is_open = !world.rendering.is_chart && world.may_have_more();
+            world.file.objects.iter().for_each(|object| all.add(Placed { object, unit, source, is_open }));
             if world.rendering.is_chart {
-                all.releases.entry(Some(path)).or_default().extend(project.names_of_releases(world));
+                all.releases.entry(unit).or_default().extend(project.names_of_releases(world));
             }
         }
         for file in project.files().filter(|file| worlds.fate(file.id).is_none() && !file.is_template()) {
-            let (path, within_project) = (file.source.path.as_str(), file.source.within_project());
             let objects = file.objects.iter().filter(|object| !is_patch(object));
-            objects.for_each(|object| all.add(Placed { object, unit: None, path, within_project }));
+            objects.for_each(|object| all.add(Placed { object, unit: None, source: &file.source, is_open: false }));
         }
         all
     }
@@ -86,38 +98,34 @@ impl<'o> All<'o> {
                     self.by_key.entry(key).or_default().push(self.workloads.len());
                 }
                 self.workloads.push(it);
+                self.with_pods.insert(it.unit);
             }
             _ => return,
         }
         self.names.insert((it.unit, it.object.kind.as_str(), it.object.name()));
     }
 
-    /// The workloads that something of another unit may be for.
-    pub(super) fn meetings(&self) -> Vec<Meeting<'o>> {
+    /// The workloads that something may be for which is applied apart from them.
+    pub(super) fn meetings(&self) -> impl Iterator<Item = Meeting<'o>> {
         let mut met: BTreeMap<usize, Meeting<'o>> = BTreeMap::new();
         for other in &self.others {
             let fitting: Vec<_> = self.candidates(other.object).filter(|(_, it)| self.fits(other, it)).collect();
-            let is_loose = fitting.iter().all(|(_, workload)| workload.unit != other.unit);
-            for (number, workload) in fitting.into_iter().filter(|(_, it)| self.reaches(other, it, is_loose)) {
-                let new = || Meeting { workload, budgets: Vec::new(), autoscalers: Vec::new() };
-                let Meeting { budgets, autoscalers, .. } = met.entry(number).or_insert_with(new);
-                if matches!(other.object.body, Body::Budget(_)) { budgets } else { autoscalers }.push(*other);
+            let is_loose = match other.unit {
+                Some(_) => fitting.iter().all(|(_, workload)| workload.unit != other.unit),
+                None => self.idle.contains(&other.object.span),
+            };
+            for (number, workload) in fitting {
+                let is_apart = is_loose || other.unit != workload.unit;
+                if is_apart && !self.reaches(other, &workload, is_loose) {
+                    continue;
+                }
+                let new = || Meeting { workload, budgets: Vec::new(), autoscalers: Vec::new(), apart: Vec::new() };
+                let Meeting { budgets, autoscalers, apart, .. } = met.entry(number).or_insert_with(new);
+                if other.is_budget() { budgets } else { autoscalers }.push(*other);
+                apart.extend(is_apart.then_some(*other));
             }
         }
-        let is_apart =
-            |it: &Meeting<'_>| it.budgets.iter().chain(&it.autoscalers).any(|other| other.unit != it.workload.unit);
-        met.into_values().filter(is_apart).collect()
-    }
-
-    /// The budgets that name no label, and are applied without any pods: with a selector they may be for those of any other unit.
-    pub(super) fn aimless(&self) -> impl Iterator<Item = &Placed<'o>> {
-        let with_pods: HashSet<Option<&str>> = self.workloads.iter().map(|it| it.unit).collect();
-        self.others.iter().filter(move |it| {
-            matches!(it.object.body, Body::Budget(_))
-                && !with_pods.is_empty()
-                && !with_pods.contains(&it.unit)
-                && it.object.selector().is_none_or(|selector| selector.wanted().next().is_none())
-        })
+        met.into_values().filter(|meeting| !meeting.apart.is_empty())
     }
 
     /// Workloads with their numbers, among which are those that an object is for.
@@ -138,17 +146,30 @@ impl<'o> All<'o> {
     fn fits(&self, other: &Placed<'o>, workload: &Placed<'o>) -> bool {
         let releases = self.releases.get(&workload.unit).map_or_default(Vec::as_slice);
         other.object.namespace().zip(workload.object.namespace()).is_none_or(|(one, its)| one == its)
-            && (may_guard(other.object, workload.object, releases) || may_scale(other.object, workload.object))
+            && (may_guard(other.object, workload.object, releases)
+                || may_scale(other.object, workload.object)
+                || self.is_aimless(other))
     }
 
-    /// Whether they may be. What has pods of its own meets others only in a namespace that both write, and a unit that has
-    /// either object a second time takes the place of the other one.
+    /// Whether a budget names no label, and is applied without any pods: it is for all, or its selector is misspelled.
+    fn is_aimless(&self, other: &Placed<'o>) -> bool {
+        other.is_budget()
+            && !self.with_pods.contains(&other.unit)
+            && other.object.selector().is_none_or(|selector| selector.wanted().next().is_none())
+            && Purpose::of(other.source) == Purpose::Use
+    }
+
+    /// Whether they may be. What has no pods of its own is for others. The rest meets them only in a namespace that both
+    /// write, and unless one unit takes the place of the other.
     fn reaches(&self, other: &Placed<'o>, workload: &Placed<'o>, is_loose: bool) -> bool {
+        let have_namespaces = other.object.namespace().is_some() && workload.object.namespace().is_some();
         let has = |unit, it: &'o Object| self.names.contains(&(unit, it.kind.as_str(), it.name()));
-        other.unit == workload.unit
-            || (is_loose || other.object.namespace().is_some() && workload.object.namespace().is_some())
-                && !has(other.unit, workload.object)
-                && !has(workload.unit, other.object)
-                && !are_other_places(other.within_project, workload.within_project)
+        let are_alternatives = || {
+            has(other.unit, workload.object)
+                || has(workload.unit, other.object)
+                || are_other_places(other.source.within_project(), workload.source.within_project())
+        };
+        (if is_loose { have_namespaces || !other.is_open } else { have_namespaces && !are_alternatives() })
+            && Purpose::of(other.source) <= Purpose::of(workload.source).max(Purpose::Trial)
     }
 }
