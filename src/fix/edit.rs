@@ -64,17 +64,17 @@ impl Draft<'_, '_> {
         match walk(self.root, at)?.1 {
             Spot::Here(node) if node.is_aliased() => {
                 let text = flow::text(value, &self.brackets(node), Quote::Plain);
-                self.edit(bytes(node.span()), text);
+                self.edit(node.span().bytes(), text);
                 Ok(())
             }
             Spot::Here(node) if node.style() != Style::Block && value.is_scalar() => {
                 let text = flow::text(value, &self.brackets(node), Quote::of(node.text()));
-                self.edit(bytes(node.text_span()), text);
+                self.edit(node.text_span().bytes(), text);
                 Ok(())
             }
             Spot::Here(node) if node.value() != yaml::Value::Mapping => {
                 let text = flow::text(value, &self.brackets(node), Quote::Plain);
-                self.edit(bytes(node.text_span()), text);
+                self.edit(node.text_span().bytes(), text);
                 Ok(())
             }
             Spot::Here(node) => match value {
@@ -133,7 +133,7 @@ impl Draft<'_, '_> {
 
     /// Writes another value behind a key.
     fn overwrite(&mut self, mapping: Node<'_>, entry: &Entry<'_>, value: &Value) -> Result<(), Refusal> {
-        let old = bytes(entry.value.span());
+        let old = entry.value.span().bytes();
         if mapping.style() == Style::Flow {
             let text = flow::text(value, &self.brackets(mapping), Quote::of(entry.value.text()));
             self.edit(old, text);
@@ -165,7 +165,7 @@ impl Draft<'_, '_> {
         if key != entry.key && mapping.get(key).is_some() {
             return Err("the other field is there as well");
         }
-        let key_range = bytes(entry.key_span);
+        let key_range = entry.key_span.bytes();
         let old = self.text.get(key_range.clone()).unwrap_or("");
         let quoted = match Quote::of(old) {
             Quote::Plain => block::key(key),
@@ -198,7 +198,7 @@ impl Draft<'_, '_> {
                 return;
             }
         }
-        let last = bytes(mapping.text_span());
+        let last = mapping.text_span().bytes();
         let end = trimmed_end(self.text, last.start, last.end);
         let end = self.below_comments(line_end(self.text, end), column);
         self.edit(end..end, format!("{}{indent}{line}", self.look.line_break));
@@ -243,7 +243,7 @@ impl Draft<'_, '_> {
     fn insert_flow(&mut self, mapping: Node<'_>, key: &str, value: &Value) -> Result<(), Refusal> {
         let brackets = self.brackets(mapping);
         let new = flow::entry(key, value, &brackets);
-        let whole = bytes(mapping.text_span());
+        let whole = mapping.text_span().bytes();
         let Some(last) = own_entries(mapping).into_iter().next_back() else {
             if mapping.text().trim_matches(['{', '}']).trim().is_empty() {
                 self.edit(whole, format!("{{{new}}}"));
@@ -251,7 +251,7 @@ impl Draft<'_, '_> {
             }
             return Err(SHARED);
         };
-        let end = bytes(last.value.span()).end.max(last.key_span.end as usize);
+        let end = last.value.span().bytes().end.max(last.key_span.end as usize);
         let rest = self.text.get(end..whole.end).unwrap_or("");
         let comma = rest.trim_start_matches([' ', '\t']).starts_with(',');
         let Some((line_break, indent, _)) = &brackets.lines else {
@@ -287,7 +287,7 @@ impl Draft<'_, '_> {
             return self.remove_entry(Reached { node: parent, ..found }, parent, &outer);
         }
         let start = entry.key_span.start as usize;
-        let end = bytes(entry.value.span()).end.max(entry.key_span.end as usize);
+        let end = entry.value.span().bytes().end.max(entry.key_span.end as usize);
         let position =
             entries.iter().position(|other| other.key_span == entry.key_span).ok_or("its mapping is gone")?;
         let next = entries.get(position + 1).map(|next| next.key_span.start as usize);
@@ -295,7 +295,7 @@ impl Draft<'_, '_> {
             let previous = position.checked_sub(1).and_then(|index| entries.get(index));
             let range = match (next, previous) {
                 (Some(next), _) => start..next,
-                (None, Some(previous)) => bytes(previous.value.span()).end.max(previous.key_span.end as usize)..end,
+                (None, Some(previous)) => previous.value.span().bytes().end.max(previous.key_span.end as usize)..end,
                 (None, None) => return Err("nothing would be left"),
             };
             self.edit(range, String::new());
@@ -325,7 +325,7 @@ impl Draft<'_, '_> {
     fn relocate(&mut self, at: &Target, to: &Target) -> Result<(), Refusal> {
         let (found, spot) = walk(self.root, at)?;
         let Spot::Entry { mapping, entry, merged: false } = spot else { return Err(SHARED) };
-        let range = bytes(entry.value.span());
+        let range = entry.value.span().bytes();
         let is_line = entry.value.is_aliased() || !matches!(entry.value.style(), Style::Block | Style::BlockScalar);
         let value = if is_line {
             Value::Text(self.text.get(range).unwrap_or("").to_owned())
@@ -345,14 +345,14 @@ impl Draft<'_, '_> {
                 let (key, rest) = keys.split_first().ok_or("there is nothing to move")?;
                 if rest.is_empty() && into.text_span() == mapping.text_span() {
                     // It stays where it is, under another name.
-                    self.edit(bytes(entry.key_span), block::key(key));
+                    self.edit(entry.key_span.bytes(), block::key(key));
                     return Ok(());
                 }
                 let entries = own_entries(mapping);
                 let is_last_line = is_line && entries.last().is_some_and(|last| last.key_span == entry.key_span);
                 if into.text_span() == mapping.text_span() && (entries.len() == 1 || is_last_line) {
                     // It is all there is, or the new entry would begin in its line: so that takes its place.
-                    let (value, end) = (value.nested(rest), bytes(entry.value.span()).end);
+                    let (value, end) = (value.nested(rest), entry.value.span().bytes().end);
                     let text = if mapping.style() == Style::Flow {
                         flow::entry(key, &value, &self.brackets(mapping))
                     } else {
@@ -369,7 +369,7 @@ impl Draft<'_, '_> {
                 self.insert(into, key, &value.nested(rest))?;
             }
             Spot::Through { mapping: into, entry: empty, merged: false, keys }
-                if is_line && into.style() == Style::Block && bytes(empty.value.span()).is_empty() =>
+                if is_line && into.style() == Style::Block && empty.value.span().bytes().is_empty() =>
             {
                 self.overwrite(into, &empty, &value.nested(keys))?;
             }
@@ -380,12 +380,12 @@ impl Draft<'_, '_> {
 
     /// The comment at the end of a value's line, with the blanks before it.
     fn comment_behind(&self, value: Span) -> &str {
-        let end = bytes(value).end;
+        let end = value.bytes().end;
         self.text.get(end..line_end(self.text, end)).filter(|rest| rest.trim_start().starts_with('#')).unwrap_or("")
     }
 
     fn uncomment(&mut self, comment: Span) {
-        let Range { start, end } = bytes(comment);
+        let Range { start, end } = comment.bytes();
         if is_first_in_line(self.text, start) {
             let lines = self.lines(start, end);
             self.edit(lines, String::new());
@@ -417,10 +417,10 @@ impl Draft<'_, '_> {
         }
         let entries = own_entries(node);
         let first = entries.first();
-        let key_text = first.and_then(|entry| self.text.get(bytes(entry.key_span))).unwrap_or("");
+        let key_text = first.and_then(|entry| self.text.get(entry.key_span.bytes())).unwrap_or("");
         brackets.json = root_is_json || key_text.starts_with('"');
         if let Some(first) = first {
-            let (key, value) = (bytes(first.key_span), bytes(first.value.span()));
+            let (key, value) = (first.key_span.bytes(), first.value.span().bytes());
             let colon = self.text.get(key.end..value.start).unwrap_or(": ");
             if !colon.contains(['\n', '#', '&', '!']) && colon.trim() == ":" {
                 colon.clone_into(&mut brackets.colon);
@@ -459,8 +459,4 @@ fn own_entries(mapping: Node<'_>) -> Vec<Entry<'_>> {
     entries.sort_by_key(|entry| entry.key_span);
     entries.dedup_by_key(|entry| entry.key_span);
     entries
-}
-
-fn bytes(span: Span) -> Range<usize> {
-    span.bytes()
 }

@@ -2,7 +2,7 @@
 
 use std::ops::Range;
 
-use super::{Draft, SHARED, bytes};
+use super::{Draft, SHARED};
 use crate::fix::Refusal;
 use crate::fix::block::{self, Quote};
 use crate::fix::flow::{self, Brackets};
@@ -44,14 +44,14 @@ impl Draft<'_, '_> {
                 Ok(())
             }
             (_, _, Some(last)) if items.start == all.len() => {
-                let span = bytes(last.span());
+                let span = last.span().bytes();
                 let end = trimmed_end(self.text, span.start, span.end);
                 let end = if list.style() == Style::Flow { end } else { line_end(self.text, end) };
                 self.edit(end..end, format!("{separator}{new}"));
                 Ok(())
             }
             (_, _, None) if list.style() == Style::Flow => {
-                self.edit(bytes(list.text_span()), format!("[{new}]"));
+                self.edit(list.text_span().bytes(), format!("[{new}]"));
                 Ok(())
             }
             _ => Err("there is no such place in the list"),
@@ -104,7 +104,7 @@ impl Draft<'_, '_> {
     }
 
     fn append_item(&mut self, list: Node<'_>, item: Node<'_>, object: &Value) {
-        let span = bytes(item.span());
+        let span = item.span().bytes();
         if list.style() == Style::Flow {
             let brackets = self.brackets(item);
             let at = span.end;

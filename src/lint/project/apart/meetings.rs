@@ -145,7 +145,11 @@ impl<'o> All<'o> {
     /// Whether a budget or an autoscaler is for a workload, if they are applied to one cluster.
     fn fits(&self, other: &Placed<'o>, workload: &Placed<'o>) -> bool {
         let releases = self.releases.get(&workload.unit).map_or_default(Vec::as_slice);
-        other.object.namespace().zip(workload.object.namespace()).is_none_or(|(one, its)| one == its)
+        // The namespace that a chart prints may be only its default.
+        let may_move = self.releases.contains_key(&workload.unit)
+            && other.unit.is_none()
+            && self.idle.contains(&other.object.span);
+        (may_move || other.object.namespace().zip(workload.object.namespace()).is_none_or(|(one, its)| one == its))
             && (may_guard(other.object, workload.object, releases)
                 || may_scale(other.object, workload.object)
                 || self.is_aimless(other))
