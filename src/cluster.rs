@@ -116,7 +116,7 @@ use platform::process::Started;
 use relations::Relations;
 use relations::above::Above;
 use relations::environments::Namesakes;
-pub(crate) use relations::fellows::Absent;
+pub(crate) use relations::fellows::{Absent, MOST_BESIDE};
 use relations::live::Dump;
 use relations::lookup::Lookup;
 pub(crate) use relations::purpose::{Purposes, are_other_places};

@@ -35,6 +35,7 @@ pub(crate) use config_map::PASSES;
 pub use config_map::{ConfigMap, ConfigVolume, tells_stop_time};
 pub(crate) use decode::BARE_COLON;
 pub use decode::{DROPPED, REQUIRED};
+pub(crate) use delivery::Destination;
 pub use delivery::{ArgoSync, Delivery, Folder, Kept};
 pub use field::{Amount, Field, Label, Labels, Spanned};
 pub(crate) use fields::ACTIONS;

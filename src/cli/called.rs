@@ -247,7 +247,8 @@ pub(super) fn commands_in(folder: &Path) -> Arc<[Command]> {
             calls.iter().map(|given| inputs::filled_in(line, given)).chain([line.to_owned()])
         });
         let paths = LazyCell::new(|| variables::Paths::of(text));
-        let lines = lines.map(|line| if line.contains("helm ") { paths.fill_in(&line) } else { line });
+        let lines =
+            lines.map(|line| if line.contains("helm ") || line.contains("HELM") { paths.fill_in(&line) } else { line });
         lines.map(|line| Command { file: file.clone(), line }).collect::<Vec<_>>()
     });
     commands.collect()

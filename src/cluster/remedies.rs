@@ -16,7 +16,7 @@ pub(super) mod updates;
 mod whole;
 pub(super) mod woken;
 
-use super::relations::release::lasting_labels;
+use super::relations::release::all_last;
 use std::time::Duration;
 
 use crate::cluster::numbers::sibling::is_for_work;
@@ -340,7 +340,7 @@ impl WorkloadRef<'_> {
     /// The same, unless one changes with every release: a copy of that would soon select nothing.
     pub(crate) fn lasting_own_labels(&self) -> Option<Value> {
         let labels = &self.body.selector.as_ref()?.labels;
-        self.own_labels().filter(|_| lasting_labels(labels).entries.len() == labels.entries.len())
+        self.own_labels().filter(|_| all_last(labels))
     }
 }
 

@@ -68,6 +68,10 @@ impl Machine<'_, '_> {
             self.told |= effect.opaque;
             return effect;
         }
+        // It makes several words of one, by rules of its own.
+        if name == "env" && texts.get(1).is_some_and(|it| it.starts_with("-S") || it.starts_with("--split-string")) {
+            return Effect::opaque();
+        }
         if let Some(skip) = wrapped(&texts) {
             let effect = self.program(words.get(skip..).unwrap_or_default());
             // A session leader's child runs on its own, and whether it is one depends on who starts it.

@@ -15,6 +15,7 @@ mod merge;
 mod offers;
 mod plain;
 mod released;
+pub(super) mod sent;
 mod several;
 mod shared;
 mod switches;
@@ -47,6 +48,7 @@ use carry::Carrier;
 use evidence::Evidence;
 use fellows::Fellows;
 use plain::Plain;
+use sent::Sent;
 use shared::Shared;
 use variants::agreed;
 
@@ -67,19 +69,21 @@ struct Others<'o, 'e> {
     evidence: &'o Evidence<'e>,
     fellows: Fellows<'o>,
     plain: Plain<'o>,
+    sent: &'o Sent<'e>,
     /// The files that refused kustomizations add to it.
     beside_base: &'o (dyn Fn(&World) -> BTreeSet<SourceId> + Sync),
 }
 
 impl Project<'_> {
     /// Runs the rules over what was built: all of it, or what comes from some of the files.
-    pub(super) fn find_built(
+    pub(super) fn find_built<'e>(
         &self,
         worlds: &[&World],
         only: Option<&BTreeSet<SourceId>>,
         groups: &[Group],
         reported: &Reported,
-        evidence: &Evidence<'_>,
+        evidence: &Evidence<'e>,
+        sent: &Sent<'e>,
     ) -> Vec<Instance> {
         // Overlays often come to the same text, which is then looked at once for all that are applied alike.
         let appliers = self.worlds.map_or(&[][..], |worlds| Applier::unless_usual(&worlds.syncers));
@@ -100,8 +104,13 @@ impl Project<'_> {
             let refused = world.folder.as_deref().and_then(|base| above.get(base)).into_iter().flatten();
             refused.flat_map(|refused| &refused.rendering.inputs - &world.rendering.inputs).collect()
         };
-        let others =
-            Others { evidence, fellows: Fellows::new(self.worlds), plain: Plain::new(self), beside_base: &beside_base };
+        let others = Others {
+            evidence,
+            fellows: Fellows::new(self.worlds),
+            plain: Plain::new(self),
+            sent,
+            beside_base: &beside_base,
+        };
         let judge = |alike: Vec<Vec<&World>>| {
             let judge = |alike: &Vec<&World>| {
                 let found = self.judge(alike, only, groups, reported, &others);
@@ -140,7 +149,7 @@ impl Project<'_> {
         only: Option<&BTreeSet<SourceId>>,
         groups: &[Group],
         reported: &Reported,
-        Others { evidence, fellows, plain, beside_base }: &Others<'_, '_>,
+        Others { evidence, fellows, plain, sent, beside_base }: &Others<'_, '_>,
     ) -> Vec<Instance> {
         // Of two environments that are alike, the one that somebody relies on decides.
         let first =
@@ -270,7 +279,8 @@ impl Project<'_> {
                         || carrier.counts_placeholder(&found)
                         || self.is_answered_beside(carrier.world, &project.cluster, &found)
                         || fellows.answer(carrier.world, &project.cluster, &found)
-                        || plain.answer(carrier.world, &project.cluster, &found))
+                        || plain.answer(carrier.world, &project.cluster, &found)
+                        || sent.answer(carrier.world, &project.cluster, found.0, found.1.subject))
                 };
                 let carried = carriers.iter().zip(&shared).filter(is_news).filter_map(|(carrier, shared)| {
                     let mut instance = carrier.carry(&found, container.clone(), &path, shared);

@@ -37,6 +37,7 @@ use self::weigh::BLOCKS_DRAINS;
 use super::built::Instance;
 use super::built::evidence::Evidence;
 use super::built::fellows::Fellows;
+use super::built::sent::Sent;
 use super::coverage::coverage;
 use super::file::duplicates;
 use super::worlds::appliers::{Applier, keep_written, syncs_written};
@@ -268,7 +269,7 @@ impl<'f> Project<'f> {
         let is_judged = |file: &&&File| self.fate(file.id) != Some(Fate::LeftOut);
         let ignores: Vec<&Ignore> = looked_at.values().filter(is_judged).flat_map(|file| &file.ignores).collect();
         let mut findings = Vec::new();
-        let fellows = Fellows::new(self.worlds);
+        let (fellows, sent) = (Fellows::new(self.worlds), Sent::new(&by_id, self.worlds));
         let is_first = |rule: &Rule| !RUNS_LAST.contains(&rule.id);
         let selected = |(config, _): &Group| RULES.iter().filter(|rule| is_first(rule) && config.selects(rule)).count();
         (self.listener)(Step::Rules(groups.iter().map(selected).sum()));
@@ -284,12 +285,15 @@ impl<'f> Project<'f> {
                 // Beside a forgotten file a budget that is built has more pods than are written there.
                 let miscounts = || rule.id == BLOCKS_DRAINS && of.is_some_and(|id| self.fate(id) == Some(Fate::Built));
                 let finds_pods = || (rule.id == NO_PODS || miscounts()) && self.guards_what_is_built(&finding);
-                let is_answered = || fellows.answer_plain(self, rule, &finding);
+                let is_answered = || {
+                    fellows.answer_plain(self, rule, &finding)
+                        || sent.answer_plain(&self.cluster, rule, finding.subject)
+                };
                 (counts && reported.has(&finding, group) && !finds_pods() && !is_answered()).then_some((rule, finding))
             }));
         }
         let mut diagnostics = self.finish(findings);
-        let mut built = self.find_built(&worlds, only, &groups, &reported, &evidence);
+        let mut built = self.find_built(&worlds, only, &groups, &reported, &evidence, &sent);
         // What a chart's values decide is found in them, too.
         built.retain(|Instance { found: (_, finding), built, .. }| {
             let mut places = std::iter::once(&finding.span).chain(&built.keys);

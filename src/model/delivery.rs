@@ -22,11 +22,21 @@ pub struct Delivery {
     pub keeps: Vec<Kept>,
     /// What Argo CD is told about numbers of replicas, if it is to apply folders.
     pub sync: Option<ArgoSync>,
-    /// Where Argo CD applies to, if that is known: the cluster, the namespace, and the application's name if it has options
-    /// by which one folder comes to different objects.
-    pub(crate) destination: Option<String>,
+    /// Where it applies to, if that is known.
+    pub(crate) destination: Option<Destination>,
+    /// Whether it has options by which one folder comes to different objects.
+    pub(crate) has_options: bool,
     /// The address of a `GitRepository`.
     pub address: Field<String>,
+}
+
+/// `destination` of an Argo CD `Application`, or Flux's `targetNamespace`.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub(crate) struct Destination {
+    /// Its name or its address.
+    pub(crate) cluster: String,
+    /// For the objects that name none.
+    pub(crate) namespace: Option<String>,
 }
 
 /// How Argo CD applies folders. By two settings it leaves numbers of replicas as they are in the cluster; one alone does

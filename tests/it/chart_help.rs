@@ -673,6 +673,52 @@ fn a_script_may_switch_the_budget_off_by_each_of_its_files() {
 }
 
 #[test]
+fn an_error_of_a_default_is_for_nobody_where_each_script_has_another_number() {
+    let Some((chart, write)) = begin_chart("web") else { return };
+    write(".git/HEAD", "");
+    write("web/values.yaml", "delay: 45\n");
+    write(
+        "web/templates/web.yaml",
+        &web_with("lifecycle: {preStop: {exec: {command: [sleep, '{{ .Values.delay }}']}}}"),
+    );
+    write("live.yaml", "delay: 10\n");
+    for (values, severity) in [
+        ("-f live.yaml", "info"),
+        ("-f live.yaml --set delay=45", "error"),
+        ("--set tag=2", "error"),
+        ("-f live.yaml\nhelm install trial ./web", "error"),
+    ] {
+        write("deploy.sh", &format!("helm upgrade web ./web {values}\n"));
+        let report = report(chart.path(), &["--isolated", "--select", "prestop-exceeds-grace-period"]);
+        assert_eq!(report["diagnostics"][0]["severity"], severity, "{values}");
+    }
+}
+
+#[test]
+fn the_defaults_of_a_chart_are_for_nobody_where_it_is_only_installed_within_another() {
+    let Some((chart, write)) = begin_chart("charts/web") else { return };
+    write(".git/HEAD", "");
+    write("charts/web/values.yaml", "replicas: 1\n");
+    write("charts/web/templates/web.yaml", &WEB.replace("replicas: 3", "replicas: {{ .Values.replicas }}"));
+    write("charts/web/templates/budget.yaml", &format!("{BUDGET_OF_WEB}  minAvailable: 1\n"));
+    let dependency = "dependencies: [{name: web, version: 1.0.0, repository: 'file://../charts/web'}]";
+    write("shop/Chart.yaml", &format!("apiVersion: v2\nname: shop\nversion: 1.0.0\n{dependency}\n"));
+    for (pods, script, severity) in [
+        (3, "helm upgrade shop ./shop", "info"),
+        (1, "helm upgrade shop ./shop", "error"),
+        (3, "helm upgrade shop ./shop\nhelm upgrade web charts/web", "error"),
+        (3, "", "error"),
+    ] {
+        write("shop/values.yaml", &format!("web: {{replicas: {pods}}}\n"));
+        write("deploy.sh", script);
+        let report = report(chart.path(), &["--isolated", "--select", "pdb-blocks-eviction"]);
+        let worst =
+            report["diagnostics"].as_array().unwrap().iter().min_by_key(|it| it["severity"] != "error").unwrap();
+        assert_eq!(worst["severity"], severity, "{pods} {script}");
+    }
+}
+
+#[test]
 fn a_chart_is_told_of_keda_and_its_partials_are_no_manifests() {
     let Some((chart, write)) = begin_chart("web") else { return };
     write("web/templates/web.yaml", &WEB.replace("  replicas: 3\n", ""));

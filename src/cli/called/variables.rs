@@ -13,8 +13,8 @@ impl<'s> Paths<'s> {
         let lines = script.lines().map(|line| line.trim().trim_start_matches("export ").trim_start_matches("local "));
         let is_path = |it: &&str| it.len() <= LONGEST && it.contains('/') && !it.contains([' ', '(', ':', '`']);
         let mut paths = HashMap::default();
-        for (name, value) in lines.filter_map(|line| line.split_once('=')).filter(|(name, _)| !name.is_empty()) {
-            let path = Some(value.trim_matches(['"', '\''])).filter(is_path);
+        for (name, value) in lines.filter_map(assignment) {
+            let path = Some(value.trim_matches([' ', '"', '\''])).filter(is_path);
             paths.entry(name).and_modify(|known| *known = None).or_insert(path);
         }
         Self(paths)
@@ -27,8 +27,21 @@ impl<'s> Paths<'s> {
     }
 
     fn once(&self, line: &str) -> String {
-        filled(line, |name| *self.0.get(name)?)
+        let as_of_shell = |line: String, name: &&str| {
+            let forms = [format!("$({name})"), format!("${{{{ env.{name} }}}}"), format!("${{{{env.{name}}}}}")];
+            forms.iter().fold(line, |line, form| line.replace(form, &format!("${{{name}}}")))
+        };
+        let named = self.0.iter().filter(|(name, path)| path.is_some() && line.contains(**name)).map(|(name, _)| name);
+        filled(&named.fold(line.to_owned(), as_of_shell), |name| *self.0.get(name)?)
     }
+}
+
+/// The name and the value in a line of a shell, of `make`, or of a pipeline's `env`.
+fn assignment(line: &str) -> Option<(&str, &str)> {
+    let (name, rest) = line.split_at_checked(line.find(|it: char| !it.is_alphanumeric() && it != '_')?)?;
+    let in_yaml = || rest.strip_prefix(": ").filter(|_| !name.contains(char::is_lowercase));
+    let value = rest.trim_start_matches([' ', ':', '?', '+']).strip_prefix('=').or_else(in_yaml)?;
+    (!name.is_empty()).then_some((name, value))
 }
 
 #[cfg(test)]
@@ -42,5 +55,16 @@ mod tests {
                 .fill_in("helm upgrade $NAME \"$CHART\" -f ${VALUES} -f $MORE -f $TOP ${{ env.A }}"),
             "helm upgrade $NAME \"charts/$NAME\" -f charts/$NAME/live.yaml -f $MORE -f $TOP ${{ env.A }}"
         );
+    }
+
+    #[test]
+    fn make_and_pipelines_have_their_own_ways_to_write_that() {
+        for (script, word) in [
+            ("CHART := charts/web\n", "$(CHART)"),
+            ("CHART ?= charts/web\n", "${CHART}"),
+            ("env:\n  CHART: 'charts/web'\n", "${{ env.CHART }}"),
+        ] {
+            assert_eq!(super::Paths::of(script).fill_in(word), "charts/web", "{script}");
+        }
     }
 }

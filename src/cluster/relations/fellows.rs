@@ -7,6 +7,9 @@ use crate::cluster::{Cluster, Of, WorkloadRef};
 use crate::finding::{Finding, Subject};
 use crate::model::{Body, Object, Selector};
 
+/// With how many objects that are applied apart from it one is compared.
+pub(crate) const MOST_BESIDE: usize = 1000;
+
 /// What a finding takes for absent.
 #[derive(Copy, Clone, PartialEq, Eq)]
 pub(crate) enum Absent {
@@ -23,6 +26,9 @@ pub(crate) enum Absent {
 }
 
 impl Absent {
+    /// How many kinds there are.
+    pub(crate) const COUNT: usize = Self::Target as usize + 1;
+
     /// Whether an object is of a kind that may be it.
     pub(crate) fn may_be(self, object: &Object) -> bool {
         matches!(

@@ -351,6 +351,11 @@ pub(in crate::cluster) fn lasting_labels(labels: &Labels) -> Labels {
     rest
 }
 
+/// Whether none of them does.
+pub(in crate::cluster) fn all_last(labels: &Labels) -> bool {
+    lasting_labels(labels).entries.len() == labels.entries.len()
+}
+
 /// How often a label's value changes.
 #[derive(Copy, Clone, Debug, PartialEq, Eq)]
 enum Pace {

@@ -1,6 +1,6 @@
 //! How a workload says which pods are its own.
 
-use crate::cluster::relations::release::lasting_labels;
+use crate::cluster::relations::release::{all_last, lasting_labels};
 use crate::cluster::{Cluster, Of, WorkloadRef};
 use crate::model::{Labels, Selector, Service};
 use crate::yaml::is_string;
@@ -62,8 +62,7 @@ pub fn select_new(labels: &Labels) -> String {
 
 /// The same for one of a version whose selector could change: one that exists has all labels in it.
 pub fn select_old(labels: &Labels) -> String {
-    let is_as_before = lasting_labels(labels).entries.len() == labels.entries.len();
-    let anew = if is_as_before {
+    let anew = if all_last(labels) {
         ""
     } else {
         ", which leaves out what changes with a release: one that exists has to be created anew for that"

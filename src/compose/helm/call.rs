@@ -76,9 +76,20 @@ impl Call {
         self.chart.ends_with(VARIABLE) || self.chart.trim_end_matches('/') == "."
     }
 
+    /// Whether it takes what was pushed of the chart in a folder, as far as its name tells.
+    fn is_package_of(&self, folder: &str) -> bool {
+        let name = folder.rsplit('/').next().unwrap_or(folder);
+        self.chart.strip_prefix("oci://").and_then(|it| it.rsplit_once('/')).is_some_and(|(_, last)| last == name)
+    }
+
     /// Its files by their paths in the project, if it is for the chart in a folder; `None` for those that lie elsewhere. A
     /// script runs at the top, in its own folder, or above a checkout that has a name of its own.
     pub(crate) fn files_for(&self, chart: &str, folder_of_script: &str) -> Option<Vec<Option<String>>> {
+        if self.is_package_of(chart) {
+            return Some(
+                self.files.iter().map(|path| join("", path).filter(|_| !path.starts_with(VARIABLE))).collect(),
+            );
+        }
         let own = join("", &self.chart)?;
         // A loop goes through the charts of a folder, and takes a file of each.
         let is_in_loop =
@@ -103,9 +114,10 @@ impl Call {
     }
 }
 
-/// A text with [`VARIABLE`] for each `$NAME`, `${NAME}`, `$(NAME)` and `${{ NAME }}`.
+/// A text with [`VARIABLE`] for each `$NAME`, `${NAME}`, `$(NAME)`, `${{ NAME }}` and Task's `{{.NAME}}`.
 fn without_variables(text: &str) -> String {
-    let (mut plain, mut rest) = (String::new(), text);
+    let text = text.replace("${{", "{{").replace("{{", "${{");
+    let (mut plain, mut rest) = (String::new(), text.as_str());
     while let Some((before, behind)) = rest.split_once('$') {
         plain.extend([before, VARIABLE]);
         let end = [("{{", "}}"), ("{", "}"), ("(", ")")].into_iter().find(|(start, _)| behind.starts_with(start));
@@ -143,6 +155,8 @@ mod tests {
             ("k8s/web -f /tmp/live.yaml", Some(None)),
             ("k8s/$NAME -f k8s/$NAME/live.yaml", Some(Some("k8s/web/live.yaml"))),
             ("jobs/$NAME -f jobs/$NAME/live.yaml", None),
+            ("oci://$REGISTRY/web -f live.yaml", Some(Some("live.yaml"))),
+            ("k8s/web -f env/{{ .STAGE }}.yaml", Some(Some("env/$_.yaml"))),
             ("k8s/webhook -f live.yaml", None),
         ] {
             let files = Call::all_in(&format!("helm install web {call}"))[0].files_for("k8s/web", "bin");

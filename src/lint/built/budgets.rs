@@ -1,7 +1,8 @@
 //! Whether pods that are built without a budget have one elsewhere, and what stands in the way of a new one.
 
 use super::fellows::Fellows;
-use crate::cluster::Cluster;
+use super::plain::left_out_with;
+use crate::cluster::{Absent, Cluster};
 use crate::finding::Finding;
 use crate::lint::Project;
 use crate::lint::worlds::world::World;
@@ -21,7 +22,12 @@ impl Project<'_> {
         let unapplied: Option<Vec<_>> = self.cluster.guards_of(built, subject).map(|id| self.unapplied(id)).collect();
         let Some(unapplied) = unapplied.filter(|_| !alike.iter().any(is_beside)) else { return false };
         let selected_too = || alike.iter().find_map(|world| fellows.selected_too(world, built, subject));
-        if let Some((who, path)) = unapplied.first() {
+        let left_out = || {
+            let file =
+                alike.iter().find_map(|world| left_out_with(self, world, built, subject, Absent::Budget).next())?;
+            Some(self.unapplied(file.id).unwrap_or(("its kustomization", &file.source.path)))
+        };
+        if let Some((who, path)) = unapplied.first().copied().or_else(left_out) {
             finding.help = Some(format!(
                 "`{path}` has one, which {who} does not apply: name it in `resources`, if it lets a pod go"
             ));

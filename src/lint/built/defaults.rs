@@ -4,17 +4,17 @@ use std::cell::LazyCell;
 
 use foldhash::{HashMap, HashSet};
 
-use super::installs::{Keys, changer_of, takes_defaults};
+use super::installs::{Given, changer_of, is_installed, takes_defaults, value_in};
 use super::{Instance, keys};
 use crate::cluster::{Cluster, Purpose, Repositories, is_for_users};
 use crate::compose::Rendering;
-use crate::compose::helm::is_recipe;
+use crate::compose::helm::{VARIABLE, counts_pods, is_recipe, values_in};
 use crate::finding::Severity;
 use crate::lint::project::Found;
 use crate::lint::worlds::world::World;
 use crate::lint::{File, Project};
 use crate::report::Root;
-use crate::source::{SourceId, Span};
+use crate::source::{SourceId, Span, folder_of};
 
 /// The rule that names a number of pods, and holds with any other.
 const NAMES_REPLICAS: &str = "replicas-fight-autoscaler";
@@ -50,8 +50,14 @@ pub(super) fn settle(found: &mut [Instance], worlds: &[&World], project: &Projec
         if let Some((repositories, recipe)) = repositories.zip(file(*recipe)).filter(|_| is_own) {
             let is_unordered =
                 |root: &Root| all.iter().any(|it| it.is_chart && it.orders.is_empty() && it.name == root.name);
-            for it in found.iter_mut().filter(|it| it.goes_with_more_pods && it.built.roots.iter().all(is_unordered)) {
-                mind_scripts(it, recipe, repositories, project);
+            let is_open =
+                |it: &&mut Instance| it.severity() > Severity::Info && it.built.roots.iter().all(is_unordered);
+            for it in found.iter_mut().filter(is_open) {
+                if it.goes_with_more_pods {
+                    mind_more_pods(it, recipe, repositories, project);
+                } else if it.severity() == Severity::Error {
+                    mind_other_values(it, recipe, repositories, project);
+                }
             }
         }
         let is_scripted =
@@ -67,7 +73,8 @@ pub(super) fn settle(found: &mut [Instance], worlds: &[&World], project: &Projec
             let theirs = &other.rendering.templates;
             !theirs.contains(recipe) && plain.templates.iter().all(|id| id == recipe || theirs.contains(id))
         };
-        let is_part = || is_own && plain.templates.len() > 1 && worlds.iter().any(holds_it);
+        let holders =
+            || worlds.iter().filter(|_| is_own && plain.templates.len() > 1).copied().filter(|it| holds_it(&it));
         let has_other_values =
             |it: &&Rendering| it.is_amended || values_of(&it.name).is_some() && !it.orders.is_empty();
         // Nobody gets these as they are rendered here.
@@ -78,7 +85,9 @@ pub(super) fn settle(found: &mut [Instance], worlds: &[&World], project: &Projec
             // Where only its name says that a file is for production, nobody knows which others are installed.
             let is_certain = all.iter().any(|it| is_applied(it) && !it.awaits_values);
             idle.insert(&plain.name, if is_certain { Severity::Error } else { Severity::Warning });
-        } else if plain.awaits_values && all.iter().any(has_other_values) || is_part() {
+        } else if holders().any(|it| is_deployed(it, project)) && !*is_scripted {
+            idle.insert(&plain.name, Severity::Error);
+        } else if plain.awaits_values && all.iter().any(has_other_values) || holders().next().is_some() {
             idle.insert(&plain.name, Severity::Warning);
         }
     }
@@ -95,17 +104,65 @@ pub(super) fn settle(found: &mut [Instance], worlds: &[&World], project: &Projec
     }
 }
 
-/// Makes an info of what comes of a chart's number of pods, where all scripts that install it with the same values ask for
-/// more, or go without the budget. Where that holds for some values, it is only said of the others.
-fn mind_scripts(it: &mut Instance, recipe: &File, repositories: &Repositories, project: &Project<'_>) -> Option<()> {
-    let finding = (it.severity() > Severity::Info).then_some(&mut it.found.1)?;
-    let mut places = std::iter::once(finding.span).chain(finding.related.iter().map(|label| label.span));
-    let text = |place: Span| project.file(place.source)?.whole_text();
-    let pods = places.find_map(|place| keys::of_field(text(place)?, place, "replicas"))?;
-    let keys = Keys { pods, switch: text(finding.span).and_then(keys::of_template) };
+/// Whether an order or a script installs a chart that is for more than trials.
+fn is_deployed(world: &World, project: &Project<'_>) -> bool {
+    let files = world.rendering.templates.iter().filter_map(|id| project.file(*id));
+    let mut recipes = files.filter(|it| is_recipe(it.source.location()));
+    let is_scripted = |(all, _): &(&Repositories, _)| recipes.any(|it| is_installed(&it.source, all));
+    Purpose::of(&world.file.source) == Purpose::Use
+        && (!world.rendering.applied_by().is_empty() || project.repositories.as_ref().is_some_and(is_scripted))
+}
+
+/// The places of a finding, each with the text of its file.
+fn places<'p>(it: &Instance, project: &'p Project<'_>) -> Vec<(Span, &'p str)> {
+    let (_, finding) = &it.found;
+    let places = std::iter::once(finding.span).chain(finding.related.iter().map(|label| label.span));
+    places.filter_map(|place| Some((place, project.file(place.source)?.whole_text()?))).collect()
+}
+
+/// Minds the scripts for what comes of a chart's number of pods: they may ask for more, or go without the budget.
+fn mind_more_pods(it: &mut Instance, recipe: &File, repositories: &Repositories, project: &Project<'_>) -> Option<()> {
+    let pods = places(it, project).into_iter().find_map(|(place, text)| keys::of_field(text, place, "replicas"))?;
+    let switch = project.file(it.found.1.span.source).and_then(File::whole_text).and_then(keys::of_template);
+    let may_be_several = |pods: String| pods == VARIABLE || pods.parse::<u32>().is_ok_and(|pods| pods > 1);
+    let is_change = |given: Given<'_>| {
+        given(pods).is_some_and(may_be_several) || switch.and_then(given).is_some_and(|it| it == "false")
+    };
+    mind_scripts(it, is_change, recipe, repositories, project)
+}
+
+/// The same for an error that only the chart's own values give, by a number in one of the lines that it shows.
+fn mind_other_values(
+    it: &mut Instance,
+    recipe: &File,
+    repositories: &Repositories,
+    project: &Project<'_>,
+) -> Option<()> {
+    let own = repositories.text_of(&format!("{}/values.yaml", folder_of(recipe.source.location())))?;
+    let lines = places(it, project).into_iter().filter_map(|(place, text)| text.get(place.bytes()));
+    let keys = lines.filter(|it| !it.trim().contains('\n')).flat_map(values_in).filter(|key| !counts_pods(key));
+    let number = |text: String| text.parse::<u32>().ok();
+    let keys = keys.filter_map(|key| key.strip_prefix(".Values."));
+    let defaults: Vec<(&str, u32)> = keys.filter_map(|key| Some((key, number(value_in(&own, key)?)?))).collect();
+    let is_change =
+        |given: Given<'_>| defaults.iter().any(|(key, own)| given(key).is_some_and(|it| number(it) != Some(*own)));
+    let is_of_defaults = it.built.roots.iter().all(|root| values_of(&root.name).is_none());
+    (is_of_defaults && !defaults.is_empty()).then(|| mind_scripts(it, is_change, recipe, repositories, project))?
+}
+
+/// Makes an info of a finding where all scripts that install the chart with the same values change what it comes of. Where
+/// that holds for some values, it is only said of the others.
+fn mind_scripts(
+    it: &mut Instance,
+    is_change: impl Fn(Given<'_>) -> bool,
+    recipe: &File,
+    repositories: &Repositories,
+    project: &Project<'_>,
+) -> Option<()> {
+    let finding = &mut it.found.1;
     let changer = |root: &Root| {
         let values: Vec<&str> = values_of(&root.name).into_iter().flat_map(|all| all.split(" and ")).collect();
-        changer_of(&keys, &values, &recipe.source, repositories, &project.files())
+        changer_of(&is_change, &values, &recipe.source, repositories, &project.files())
     };
     let scripts: Vec<Option<String>> = it.built.roots.iter().map(changer).collect();
     if scripts.contains(&None) {

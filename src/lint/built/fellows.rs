@@ -5,7 +5,7 @@ use std::sync::OnceLock;
 
 use foldhash::HashMap;
 
-use crate::cluster::{Absent, Cluster, Purpose, are_other_places};
+use crate::cluster::{Absent, Cluster, MOST_BESIDE, Purpose, are_other_places};
 use crate::finding::{Finding, Subject};
 use crate::lint::Project;
 use crate::lint::project::Found;
@@ -34,9 +34,6 @@ pub(super) fn assumed_by(rule: &Rule) -> impl Iterator<Item = Absent> {
     ASSUMED.iter().filter(|(id, _)| *id == rule.id).map(|(_, absent)| *absent)
 }
 
-/// With how many objects of its namespace a finding is compared.
-pub(super) const MOST: usize = 1000;
-
 /// Objects of one kind by their namespaces, each with its world.
 type ByNamespace<'w> = HashMap<&'w str, Vec<(&'w World, &'w Object)>>;
 
@@ -44,7 +41,7 @@ type ByNamespace<'w> = HashMap<&'w str, Vec<(&'w World, &'w Object)>>;
 pub(in crate::lint) struct Fellows<'w> {
     worlds: Option<&'w Worlds>,
     /// For each kind of absence; made when first asked for.
-    objects: [OnceLock<ByNamespace<'w>>; 5],
+    objects: [OnceLock<ByNamespace<'w>>; Absent::COUNT],
 }
 
 impl<'w> Fellows<'w> {
@@ -156,7 +153,7 @@ impl<'w> Fellows<'w> {
         absent: Absent,
     ) -> impl Iterator<Item = &(&'w World, &'w Object)> {
         let all = cluster.namespace_of_subject(subject).and_then(|it| self.that_may_be(absent)?.get(it));
-        all.into_iter().flatten().take(MOST)
+        all.into_iter().flatten().take(MOST_BESIDE)
     }
 
     fn that_may_be(&self, absent: Absent) -> Option<&ByNamespace<'w>> {

@@ -8,18 +8,13 @@ use crate::lint::File;
 use crate::source::{Source, SourceId, folder_of, to_u32};
 use crate::yaml;
 
-/// The keys of a chart's values by which somebody gets rid of a finding about its only pod.
-pub(super) struct Keys<'k> {
-    /// For the number of pods.
-    pub(super) pods: &'k str,
-    /// For whether the object is printed that the finding is in.
-    pub(super) switch: Option<&'k str>,
-}
+/// What a call of Helm gives a key.
+pub(super) type Given<'g> = &'g dyn Fn(&str) -> Option<String>;
 
-/// One of those that install the chart of a `Chart.yaml`, if each that may do so asks for several pods, or switches the
-/// object off. Only those count that may have all of some `values`.
+/// One of those that install the chart of a `Chart.yaml`, if each that may do so has values that change something. Only those
+/// count that may have all of some `values`.
 pub(super) fn changer_of<'f>(
-    keys: &Keys<'_>,
+    is_change: impl Fn(Given<'_>) -> bool,
     values: &[&str],
     recipe: &Source,
     repositories: &Repositories,
@@ -37,9 +32,7 @@ pub(super) fn changer_of<'f>(
         let paths: Vec<String> = paths.into_iter().flatten().flatten().collect();
         let changes = |paths: &Vec<&str>| {
             let texts: Vec<String> = paths.iter().filter_map(|path| read(path)).collect();
-            let may_be_several = |pods: String| pods == VARIABLE || pods.parse::<u32>().is_ok_and(|pods| pods > 1);
-            value_of(keys.pods, &call, &texts).is_some_and(may_be_several)
-                || keys.switch.and_then(|key| value_of(key, &call, &texts)).is_some_and(|it| it == "false")
+            is_change(&|key| value_of(key, &call, &texts))
         };
         ways(&paths, files).iter().all(changes).then_some(())?;
     }
@@ -51,6 +44,11 @@ pub(super) fn takes_defaults(recipe: &Source, repositories: &Repositories) -> bo
     installs(recipe, repositories).iter().any(|Install { call, paths, .. }| {
         paths.as_ref().is_some_and(Vec::is_empty) && !call.sets.iter().any(|set| counts_pods(set))
     })
+}
+
+/// Whether one of them installs it at all.
+pub(super) fn is_installed(recipe: &Source, repositories: &Repositories) -> bool {
+    installs(recipe, repositories).iter().any(|it| it.paths.is_some())
 }
 
 /// A call of Helm that deploys.
@@ -97,7 +95,7 @@ fn value_of(key: &str, call: &Call, files: &[String]) -> Option<String> {
 }
 
 /// What a file of values has at a key such as `api.replicas`.
-fn value_in(values: &str, key: &str) -> Option<String> {
+pub(super) fn value_in(values: &str, key: &str) -> Option<String> {
     let parsed = yaml::parse(SourceId(0), values, 0..to_u32(values.len()));
     Some(parsed.trees.first()?.root().at(&key.split('.').collect::<Vec<_>>())?.text().to_owned())
 }

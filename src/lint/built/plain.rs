@@ -5,11 +5,12 @@ use std::sync::OnceLock;
 
 use foldhash::{HashMap, HashSet};
 
-use super::fellows::{MOST, assumed_by};
-use crate::cluster::{Absent, Cluster, Purpose, are_other_places, is_kustomization, is_patch};
+use super::fellows::assumed_by;
+use crate::cluster::{Absent, Cluster, MOST_BESIDE, Purpose, are_other_places, is_kustomization, is_patch};
+use crate::finding::Subject;
 use crate::lint::project::Found;
-use crate::lint::worlds::is_below;
 use crate::lint::worlds::world::World;
+use crate::lint::worlds::{Fate, is_below};
 use crate::lint::{File, Project};
 use crate::model::{Body, Object};
 use crate::source::folder_of;
@@ -36,11 +37,18 @@ impl<'f> Plain<'f> {
 
     /// Whether they have what a finding in a world takes for absent. Their budgets are weighed together with its help.
     pub(super) fn answer(&self, world: &World, built: &Cluster<'_>, (rule, finding): &Found) -> bool {
+        let is_applied = |file: &File| {
+            self.project.repositories.as_ref().is_some_and(|(all, _)| all.is_applied(file.source.location()))
+        };
+        let is_added = |absent| left_out_with(self.project, world, built, finding.subject, absent).any(is_applied);
+        if assumed_by(rule).any(is_added) {
+            return true;
+        }
         let own = finding.subject.object().and_then(|id| built.object(id)).filter(|_| !world.rendering.is_chart);
         let Some((own, namespace)) = own.zip(own.and_then(Object::namespace)) else { return false };
         assumed_by(rule).filter(|absent| *absent != Absent::Budget).any(|absent| {
             let others = self.objects().by_namespace.get(namespace).into_iter().flatten();
-            let mut others = others.filter(|(_, it)| absent.may_be(it)).take(MOST);
+            let mut others = others.filter(|(_, it)| absent.may_be(it)).take(MOST_BESIDE);
             others.any(|(file, it)| {
                 built.is_supplied(finding.subject, absent, it) && is_beside(self.project, file, world)
             }) && !world.workloads().chain([own]).any(|it| self.repeat(world, it))
@@ -70,6 +78,25 @@ impl<'f> Plain<'f> {
             found
         })
     }
+}
+
+/// The files that the kustomizations of a world leave out of their folders, and that have what is absent for a subject.
+pub(super) fn left_out_with<'p>(
+    project: &'p Project<'_>,
+    world: &'p World,
+    built: &'p Cluster<'_>,
+    subject: Subject,
+    absent: Absent,
+) -> impl Iterator<Item = &'p File> {
+    let parts = world.rendering.inputs.iter().filter_map(|id| project.file(*id)).map(|it| it.source.location());
+    let files = parts.filter(|path| is_kustomization(path)).flat_map(|path| project.files_in(folder_of(path)));
+    let supplies = move |it: &Object| {
+        it.namespace().zip(built.namespace_of_subject(subject)).is_none_or(|(its, own)| its == own)
+            && world.file.objects.iter().all(|own| !own.is_called_as(it))
+            && built.is_supplied(subject, absent, it)
+    };
+    let left_out = files.filter(|it| matches!(project.fate(it.id), Some(Fate::Forgotten | Fate::LeftOut)));
+    left_out.filter(move |file| file.objects.iter().any(supplies))
 }
 
 /// Whether a file may be applied together with a world. One that lies among its parts, and is not named there, is left out.

@@ -16,14 +16,15 @@ pub(super) fn settle<'f>(
     is_built: impl Fn(SourceId) -> bool,
 ) {
     for diagnostic in diagnostics.iter_mut().filter(|diagnostic| !diagnostic.is_live) {
-        let finding = &mut diagnostic.finding;
+        let finding = &diagnostic.finding;
         let changed = finding.repair.iter().flat_map(|repair| &repair.changes).map(Change::base);
-        if changed.chain([finding.span]).any(|place| file(place.source).is_some_and(is_copied)) {
-            let wishes = diagnostic.built.as_mut().map_or_default(|built| std::mem::take(&mut built.wishes));
-            if finding.repair.take().is_some() || !wishes.is_empty() {
-                finding.by_hand = Some("the file was copied from its makers, and their next version would undo it");
-            }
+        let mut places = changed.chain([finding.span]);
+        if diagnostic.has_repair() && places.any(|place| file(place.source).is_some_and(is_copied)) {
+            diagnostic.drop_repair();
+            diagnostic.finding.by_hand =
+                Some("the file was copied from its makers, and their next version would undo it");
         }
+        let finding = &mut diagnostic.finding;
         let Some(repair) = &finding.repair else { continue };
         let place = repair.changes.first().map_or(finding.span, Change::base);
         let Some(file) = file(place.source).filter(|file| file.source.path != STDIN) else { continue };

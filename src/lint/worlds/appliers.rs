@@ -14,7 +14,7 @@ use super::{Worlds, is_below};
 use crate::cluster::Purpose;
 use crate::compose::roots::{self, Recipe, Recipes};
 use crate::lint::File;
-use crate::model::{ArgoSync, Body, Kept, Object};
+use crate::model::{ArgoSync, Body, Destination, Kept, Object};
 use crate::source::{SourceId, Span, folder_of, up_from};
 
 /// Who applies a folder, and what stays as it is in the cluster then.
@@ -34,6 +34,7 @@ pub(in crate::lint) struct Applier {
     patches_numbers: bool,
     /// How, if it is Argo CD.
     sync: Option<ArgoSync>,
+    destination: Option<Destination>,
 }
 
 /// How the file of an order was put aside.
@@ -85,6 +86,7 @@ impl Applier {
             patches_pods,
             patches_numbers: delivery(order).is_some_and(|delivery| delivery.patches_numbers),
             sync: delivery(order).and_then(|delivery| delivery.sync.clone()),
+            destination: delivery(order).and_then(|delivery| delivery.destination.clone()),
         }
     }
 
@@ -122,6 +124,7 @@ impl Applier {
                     patches_pods: delivery.patches_pods,
                     patches_numbers: delivery.patches_numbers,
                     sync: in_force.sync.clone(),
+                    destination: delivery.destination.clone(),
                 })
             })
         };
@@ -136,6 +139,11 @@ impl Applier {
 
     pub(super) fn is_argo_cd(&self) -> bool {
         self.sync.is_some()
+    }
+
+    /// Where it applies to, if that is known, and the file that says so.
+    pub(in crate::lint) fn destination(&self) -> Option<(&Destination, SourceId)> {
+        Some((self.destination.as_ref()?, self.place.source))
     }
 
     /// Whether it certainly applies a folder.
@@ -200,6 +208,25 @@ impl Worlds {
     /// The files that tell Flux or Argo CD to build a folder.
     pub(in crate::lint) fn orders_of(&self, folder: &str) -> impl Iterator<Item = SourceId> {
         self.appliers.iter().filter(move |it| it.aside.is_none() && it.builds(folder)).map(|it| it.place.source)
+    }
+
+    /// All who certainly apply what was built. `chart` is the folder of a chart.
+    pub(in crate::lint) fn senders_of_built(&self, world: &World, chart: Option<&str>) -> Vec<&Applier> {
+        let orders = world.rendering.applied_by();
+        let sends = |it: &Applier| match &world.folder {
+            Some(folder) => it.builds(folder),
+            None => orders.contains(&it.place.source) && chart.is_some_and(|folder| it.builds(folder)),
+        };
+        self.syncers.iter().filter(|it| it.aside.is_none() && sends(it)).collect()
+    }
+
+    /// The same for a file as it is written.
+    pub(in crate::lint) fn senders_of_written(&self, file: &File) -> Vec<&Applier> {
+        let location = file.source.location();
+        if self.fate(file.id).is_some() || file.is_template() || self.is_excluded(location) {
+            return Vec::new();
+        }
+        self.syncers.iter().filter(|it| it.aside.is_none() && it.applies(folder_of(location))).collect()
     }
 
     /// All who may apply what is in a folder. A kustomization above it decides by itself what belongs to it.

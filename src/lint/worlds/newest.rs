@@ -5,22 +5,25 @@ use foldhash::HashMap;
 use super::orders::delivery;
 use crate::cluster::Purpose;
 use crate::lint::File;
-use crate::model::{Delivery, Object};
+use crate::model::{Delivery, Destination, Object};
 
 /// What copies of an application have in common: they would fight over the same objects.
 #[derive(PartialEq, Eq, Hash)]
 struct Purport<'f> {
     project: &'f str,
     folders: Vec<&'f str>,
-    destination: &'f str,
+    destination: &'f Destination,
+    /// Only where options make different objects of one folder.
+    name: &'f str,
 }
 
 impl<'f> Purport<'f> {
     fn of(file: &'f File, order: &'f Object) -> Option<Self> {
         let delivery = delivery(order)?;
         let paths = delivery.folders.iter().map(|it| Some(it.path.known()?.trim_start_matches("./").trim_matches('/')));
-        let destination = delivery.destination.as_deref()?;
-        Some(Self { project: file.source.top(), folders: paths.collect::<Option<_>>()?, destination })
+        let destination = delivery.destination.as_ref()?;
+        let name = if delivery.has_options { order.metadata.name.known()? } else { "" };
+        Some(Self { project: file.source.top(), folders: paths.collect::<Option<_>>()?, destination, name })
     }
 }
 

@@ -3,7 +3,7 @@
 use super::kustomization::patch;
 use crate::model::decode::Fields;
 use crate::model::fields::CUSTOM;
-use crate::model::{ArgoSync, Delivery, Field, Folder, Kept};
+use crate::model::{ArgoSync, Delivery, Destination, Field, Folder, Kept};
 
 /// The fields with which Flux changes what it applies.
 const CHANGING: [&str; 6] = ["targetNamespace", "patches", "images", "components", "namePrefix", "nameSuffix"];
@@ -21,6 +21,9 @@ const CHANGING_OF_ARGO: &[&str] = &[
     "commonAnnotations",
 ];
 
+/// What the cluster that Flux runs in is called here.
+const OF_FLUX: &str = "";
+
 /// `spec.path` of a Flux `Kustomization`; without one, the top of the repository is applied.
 /// Source: kustomize-controller `docs/spec/v1/kustomizations.md`, "Path", "Source reference" and "Target Namespace".
 pub(super) fn flux(object: &Fields<'_, '_>) -> Delivery {
@@ -29,6 +32,7 @@ pub(super) fn flux(object: &Fields<'_, '_>) -> Delivery {
     let source = spec.fields("sourceRef", &CUSTOM);
     let source = source.filter(|source| source.text("kind").known().is_some_and(|kind| kind == "GitRepository"));
     let repository = source.map_or(Field::Absent, |source| source.text("name"));
+    let target = spec.text("targetNamespace").known().filter(|_| spec.get("kubeConfig").is_none()).cloned();
     Delivery {
         folders: vec![Folder {
             path: spec.text("path"),
@@ -41,6 +45,7 @@ pub(super) fn flux(object: &Fields<'_, '_>) -> Delivery {
         patches_pods: patches_pods(&spec),
         patches_numbers: patches_numbers(&spec),
         substitutes: spec.get("postBuild").is_some(),
+        destination: target.map(|it| Destination { cluster: OF_FLUX.to_owned(), namespace: Some(it) }),
         ..Delivery::default()
     }
 }
@@ -98,7 +103,8 @@ pub(super) fn argo(object: &Fields<'_, '_>) -> Delivery {
             respects,
             replaces: asks("Replace=true"),
         }),
-        destination: destination(object, &spec, one.iter().chain(&many).any(has_options)),
+        destination: destination(&spec),
+        has_options: one.iter().chain(&many).any(has_options),
         folders,
         ..Delivery::default()
     }
@@ -109,13 +115,12 @@ fn has_options(source: &Fields<'_, '_>) -> bool {
 }
 
 /// The cluster of Argo CD itself has a name and an address.
-fn destination(object: &Fields<'_, '_>, spec: &Fields<'_, '_>, by_name: bool) -> Option<String> {
-    let text = |fields: &Fields<'_, '_>, key: &str| fields.text(key).known().cloned();
+fn destination(spec: &Fields<'_, '_>) -> Option<Destination> {
     let fields = spec.fields("destination", &CUSTOM)?;
-    let cluster = text(&fields, "server").or_else(|| text(&fields, "name"))?;
-    let cluster = if cluster.contains("//kubernetes.default.svc") { "in-cluster" } else { &cluster };
-    let name = if by_name { text(&object.fields("metadata", &CUSTOM)?, "name")? } else { String::new() };
-    Some(format!("{cluster} {} {name}", text(&fields, "namespace").unwrap_or_default()))
+    let text = |key: &str| fields.text(key).known().filter(|it| !it.is_empty()).cloned();
+    let cluster = text("server").or_else(|| text("name"))?;
+    let cluster = if cluster.contains("//kubernetes.default.svc") { "in-cluster".to_owned() } else { cluster };
+    Some(Destination { cluster, namespace: text("namespace") })
 }
 
 /// How the applications of an `ApplicationSet` are applied. The folders are found by its generators.

@@ -5,14 +5,11 @@ use std::collections::BTreeMap;
 
 use foldhash::{HashMap, HashSet};
 
-use crate::cluster::{OF_RELEASE, Purpose, are_other_places, is_patch, labels_of, may_guard, may_scale};
+use crate::cluster::{MOST_BESIDE, OF_RELEASE, Purpose, are_other_places, is_patch, labels_of, may_guard, may_scale};
 use crate::lint::Project;
 use crate::lint::worlds::Worlds;
 use crate::model::{Body, Object};
 use crate::source::{Source, Span};
-
-/// With how many workloads a budget or an autoscaler is compared.
-const MOST: usize = 1000;
 
 /// An object, and what it is applied with.
 #[derive(Copy, Clone)]
@@ -109,7 +106,9 @@ impl<'o> All<'o> {
     pub(super) fn meetings(&self) -> impl Iterator<Item = Meeting<'o>> {
         let mut met: BTreeMap<usize, Meeting<'o>> = BTreeMap::new();
         for other in &self.others {
-            let fitting: Vec<_> = self.candidates(other.object).filter(|(_, it)| self.fits(other, it)).collect();
+            let is_aimless = self.is_aimless(other);
+            let fitting: Vec<_> =
+                self.candidates(other.object).filter(|(_, it)| self.fits(other, it, is_aimless)).collect();
             let is_loose = match other.unit {
                 Some(_) => fitting.iter().all(|(_, workload)| workload.unit != other.unit),
                 None => self.idle.contains(&other.object.span),
@@ -139,11 +138,11 @@ impl<'o> All<'o> {
             let lists = labels.filter_map(|label| Some(of(Key::Label(&label.key, label.value.known()?))));
             lists.min_by_key(|list| list.len()).unwrap_or_else(|| of(Key::Any))
         };
-        numbers.iter().take(MOST).filter_map(|number| Some((*number, *self.workloads.get(*number)?)))
+        numbers.iter().take(MOST_BESIDE).filter_map(|number| Some((*number, *self.workloads.get(*number)?)))
     }
 
     /// Whether a budget or an autoscaler is for a workload, if they are applied to one cluster.
-    fn fits(&self, other: &Placed<'o>, workload: &Placed<'o>) -> bool {
+    fn fits(&self, other: &Placed<'o>, workload: &Placed<'o>, is_aimless: bool) -> bool {
         let releases = self.releases.get(&workload.unit).map_or_default(Vec::as_slice);
         // The namespace that a chart prints may be only its default.
         let may_move = self.releases.contains_key(&workload.unit)
@@ -152,7 +151,7 @@ impl<'o> All<'o> {
         (may_move || other.object.namespace().zip(workload.object.namespace()).is_none_or(|(one, its)| one == its))
             && (may_guard(other.object, workload.object, releases)
                 || may_scale(other.object, workload.object)
-                || self.is_aimless(other))
+                || is_aimless)
     }
 
     /// Whether a budget names no label, and is applied without any pods: it is for all, or its selector is misspelled.
