@@ -104,8 +104,11 @@ fn days_of<'q>(top: &Path, asked: &Asked<'q>, question: &Question<'q>) -> Option
             let parts = parts(top, asked, question).unwrap_or_default();
             let parts = if is_small {
                 past.as_ref()?.last_of_parts(&parts, last_commit, question)
-            } else {
+            } else if past.as_ref().is_none_or(|past| past.reaches(question.left)) {
                 untouched(top, &parts, question.ended)
+            } else {
+                // Programs commit here all day, and git would walk through years of that.
+                None
             };
             let files = if apart.is_empty() { None } else { past.as_ref()?.last_of_files(&apart, question.ended) };
             parts.into_iter().chain(files).flatten().collect()
@@ -120,8 +123,8 @@ struct Past<'t> {
     top: &'t Path,
     /// The last ones, of which the changes are looked at.
     range: String,
-    /// Whether these are all.
-    is_whole: bool,
+    /// The day of the one before them; none if these are all.
+    begins: Option<Date>,
 }
 
 impl<'t> Past<'t> {
@@ -131,8 +134,15 @@ impl<'t> Past<'t> {
             return None;
         }
         let older = if is_small { String::new() } else { commit_behind(top, MOST_COMMITS)? };
-        let range = if older.is_empty() { "HEAD".to_owned() } else { format!("{}..HEAD", older.trim_end()) };
-        Some(Self { top, range, is_whole: older.is_empty() })
+        let Some((day, commit)) = dated(&older) else {
+            return Some(Self { top, range: "HEAD".to_owned(), begins: None });
+        };
+        Some(Self { top, range: format!("{commit}..HEAD"), begins: Some(day) })
+    }
+
+    /// Whether any of them may be older than a day. Before git names one of a range, it goes through all.
+    fn reaches(&self, day: Date) -> bool {
+        self.begins.is_none_or(|first| first < day)
     }
 
     /// Reads what git says of the commits that changed some paths, the last one first, as long as somebody wants more.
@@ -156,7 +166,7 @@ impl<'t> Past<'t> {
                 return Some(false);
             }
         }
-        Some(log.wait().ok()?.success() && self.is_whole)
+        Some(log.wait().ok()?.success() && self.begins.is_none())
     }
 
     /// The same for each file that these commits changed, with the day.
@@ -178,6 +188,7 @@ impl<'t> Past<'t> {
 
     /// The last day on which some paths changed, if that is the answer for the whole project.
     fn last_of_draft(&self, paths: &[String], last_commit: Date, question: &Question<'_>) -> Option<Date> {
+        self.reaches(question.ended).then_some(())?;
         let mut days = BTreeSet::new();
         let mut answer = None;
         let was_all = self.read(&["--format=%ct"], paths, |line| {
@@ -198,7 +209,7 @@ impl<'t> Past<'t> {
             files.iter().filter_map(|(file, path)| Some((within(self.top, path)?, *file))).collect();
         let paths: Vec<String> = open.keys().take(MOST_PATHS).cloned().collect();
         let mut days = BTreeMap::new();
-        if !paths.is_empty() {
+        if !paths.is_empty() && self.reaches(since) {
             self.read_changes(&[], &paths, |path, day| {
                 days.extend(open.remove(path).filter(|_| day < since).map(|file| (file, day)));
                 !open.is_empty()
@@ -244,15 +255,14 @@ impl<'t> Past<'t> {
     }
 }
 
-/// The day of the last commit before another day, for the files whose parts are as they were then. However long the
-/// history is, this compares two commits.
+/// The day of the last commit before another day, for the files whose parts are as they were then. For that, git
+/// compares two commits.
 fn untouched<'q>(top: &Path, parts: &Parts<'q>, since: Date) -> Option<BTreeMap<&'q str, Date>> {
     let paths = around(&parts.values().flat_map(Part::paths).collect())?;
     let ask = |git: &mut Command| String::from_utf8(git::answer(git.env("GIT_NO_LAZY_FETCH", "1")).ok()?).ok();
     let before = format!("--before={since}T00:00:00Z");
     let then = ask(git::git(top).args(["rev-list", "-1", "--first-parent", "--timestamp", &before, "HEAD"]))?;
-    let (seconds, commit) = then.trim_end().split_once(' ')?;
-    let day = Date::from_unix(seconds.parse().ok()?);
+    let (day, commit) = dated(&then)?;
     let compare = ["--literal-pathspecs", "diff-tree", "-t", "-z", "--name-only", commit, "HEAD", "--"];
     let changed = ask(git::git(top).args(compare).args(&paths))?;
     let changed: BTreeSet<&str> = changed.split('\0').collect();
@@ -260,10 +270,16 @@ fn untouched<'q>(top: &Path, parts: &Parts<'q>, since: Date) -> Option<BTreeMap<
     Some(same.flat_map(|part| part.all_on(day)).collect())
 }
 
-/// The commit before the last ones, as many as said; empty where there are no more.
+/// The day and the name of a commit, as `rev-list --timestamp` prints them.
+fn dated(line: &str) -> Option<(Date, &str)> {
+    let (seconds, commit) = line.trim_end().split_once(' ')?;
+    Some((Date::from_unix(seconds.parse().ok()?), commit))
+}
+
+/// Such a line for the commit before the last ones, as many as said; empty where there are no more.
 fn commit_behind(top: &Path, last: u32) -> Option<String> {
     let skip = format!("--skip={last}");
-    let older = git::answer(git::git(top).args(["rev-list", "--max-count=1", &skip, "HEAD"])).ok()?;
+    let older = git::answer(git::git(top).args(["rev-list", "--max-count=1", "--timestamp", &skip, "HEAD"])).ok()?;
     String::from_utf8(older).ok()
 }
 

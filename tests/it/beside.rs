@@ -822,6 +822,7 @@ fn no_fix_meets_what_only_another_program_applies() {
         ("missing-prestop-delay", "prod/kustomization.yaml.tpl", patches.to_owned(), false),
         ("missing-prestop-delay", "apps/tide.yaml", format!("revision: {{{{ .Values.at }}}}\n{patches}"), false),
         ("missing-prestop-delay", "terragrunt.hcl", "cluster_version = \"1.29\"\n".to_owned(), false),
+        ("missing-prestop-delay", "site/_config.yml", "kubernetes_version: v1.10.0\n".to_owned(), true),
         ("missing-prestop-delay", "terragrunt.hcl", "cluster_version = \"1.33\"\n".to_owned(), true),
         ("missing-pdb", "policy.yaml", policy.to_owned(), false),
         ("missing-prestop-delay", "policy.yaml", policy.to_owned(), true),

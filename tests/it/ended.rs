@@ -290,10 +290,22 @@ fn a_block_is_an_error_where_a_pipeline_deploys() {
 
 #[test]
 fn an_application_ends_in_a_project_of_thousands_of_commits_too() {
+    ends_behind(2001, 1_000_000_000, "info");
+    ends_behind(20_001, 1_000_000_000, "info");
+}
+
+#[test]
+fn git_is_not_sent_through_what_programs_commit_all_day() {
+    ends_behind(20_001, std::time::UNIX_EPOCH.elapsed().unwrap().as_secs(), "error");
+}
+
+/// Asserts how bad it is that an old application blocks, beside one in use and a number of commits of some time.
+fn ends_behind(count: usize, seconds: u64, of_old: &str) {
     let folder = tempfile::tempdir().unwrap();
     let here = folder.path();
     git(here, &["init", "--quiet", "--initial-branch=main"]);
-    let commits = "commit refs/heads/main\ncommitter test <test@example.com> 1000000000 +0000\ndata 0\n\n".repeat(2001);
+    let commits =
+        format!("commit refs/heads/main\ncommitter test <test@example.com> {seconds} +0000\ndata 0\n\n").repeat(count);
     fs::write(here.join(".git/commits"), commits).unwrap();
     let commits = fs::File::open(here.join(".git/commits")).unwrap();
     assert!(
@@ -313,7 +325,7 @@ fn an_application_ends_in_a_project_of_thousands_of_commits_too() {
     }
     let said = lameduck(here, &["--output-format=concise"]).output().unwrap().stdout;
     let said = String::from_utf8(said).unwrap();
-    for (severity, name) in [("info", "till"), ("error", "desk")] {
+    for (severity, name) in [(of_old, "till"), ("error", "desk")] {
         assert!(said.contains(&format!("{severity}[pdb-blocks-eviction] PodDisruptionBudget `{name}`")), "{said}");
     }
 }

@@ -144,7 +144,9 @@ fn changes_in(top: &Path, rendered: &BTreeSet<PathBuf>, known: &BTreeSet<&Path>)
         let hook = (!is_rendered || is_kustomization(&name)).then(|| stray_hook(&file, &path(&file), &text)).flatten();
         let patch = (!known.contains(&*file)).then(|| unread_patch(&file, &text)).flatten();
         let webhook = versions::names_old_webhook(&text).then_some(Effect::OldWebhook);
-        let of_whole = [too_old(&text).map(Effect::Cluster), webhook, hook, patch];
+        // The settings of a site of Jekyll name the version that its pages tell about.
+        let version = too_old(&text).filter(|_| name != "_config.yml");
+        let of_whole = [version.map(Effect::Cluster), webhook, hook, patch];
         changes.extend(of_whole.into_iter().flatten().map(change));
         adds_components |= text.contains("edit add component");
         if is_kustomization(&name) && text.contains("kind: Component") {

@@ -9,7 +9,7 @@ use crate::source::Source;
 pub(crate) use files::Purposes;
 use files::parts;
 use names::{
-    APPLICATIONS, ASIDE, BUSINESSES, COPIES, ENVIRONMENTS, GOLDEN, HOME_LABS, IN_APPLICATIONS, INVENTED, LOCAL,
+    APPLICATIONS, ASIDE, BUSINESSES, COPIES, ENVIRONMENTS, GOLDEN, HOME_LABS, IN_APPLICATIONS, INVENTED, LOCAL, NEAR,
     OF_COURSES, OF_LESSONS, OF_SHOWS, OF_TEACHING, OF_TEST_DATA, OF_TESTS, OF_TRIALS, OF_VARIANTS, PROGRAMS, REFUSED,
     TAUGHT, TESTED,
 };
@@ -65,7 +65,11 @@ impl Purpose {
             return Self::Aside;
         }
         let is_listed = pairs.clone().any(|(above, folder)| is_listed_trial(above, folder)) && !is_for_users(folders);
-        let is_local = pairs.any(|(above, folder)| is_own_machine(folder) && (is_one_of(above) || above == "examples"));
+        let is_part_of_project = |name: &str| !is_for_users(name) && !name.split('-').any(|it| NEAR.contains(&it));
+        let is_local = pairs.any(|(above, folder)| {
+            is_own_machine(folder) && (is_one_of(above) || above == "examples")
+                || above == "overlays" && folder.strip_prefix("local-").is_some_and(is_part_of_project)
+        });
         if is_local {
             Self::Lesson
         } else if is_listed {
@@ -302,6 +306,8 @@ mod tests {
             ("pkg/render/web.golden.yaml", Purpose::Test),
             ("deploy/web-golden.yaml", Purpose::Use),
             ("deploy/local/db.yaml", Purpose::Lesson),
+            ("shop/overlays/local-full", Purpose::Lesson),
+            ("shop/overlays/local-storage", Purpose::Use),
             ("k8s/minikube/db.yaml", Purpose::Lesson),
             ("deploy/examples/kind/db.yaml", Purpose::Lesson),
             ("deploy/overlays/k3d/db.yaml", Purpose::Lesson),

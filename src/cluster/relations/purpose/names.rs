@@ -178,6 +178,10 @@ pub(super) const OF_LESSONS: &[&str] = &[
     "cks",
 ];
 
+/// What is called local in any cluster. Other overlays such as `local-full` are for somebody's own machine.
+pub(super) const NEAR: &[&str] =
+    &["cache", "cluster", "disk", "dns", "path", "pv", "registry", "ssd", "storage", "volume"];
+
 /// What stands beside `local` in the name of what runs on somebody's own machine: `local-testing`, `dev-local`. What is
 /// called `kubernetes-local` may have its storage there.
 pub(super) const LOCAL: &[&str] = &["test", "tests", "testing", "dev", "development", "kind", "k3d", "minikube"];
