@@ -25,8 +25,8 @@ mod wrappers;
 use std::time::Duration;
 
 pub use describe::behind_delay;
-pub(crate) use dockerfile::base_for_users;
 pub use dockerfile::{Call, Dockerfile, copied, dockerfile};
+pub(crate) use dockerfile::{base_for_users, makes_file};
 pub use entrypoint::{Entrypoint, Frame, Pid1, entrypoint, entrypoint_in};
 pub(crate) use fill::filled;
 pub(crate) use outcome::{always_succeeds, ends_well};

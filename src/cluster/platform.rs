@@ -50,5 +50,6 @@ pub(super) mod stores;
 pub(super) mod unready;
 pub(super) mod unwritten;
 mod uwsgi;
+mod ways;
 pub(super) mod work;
 pub(super) mod workers;

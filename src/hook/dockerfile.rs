@@ -98,7 +98,7 @@ struct Stage {
 
 impl Stage {
     fn is_for_users(&self) -> bool {
-        !OTHER_ENDS.contains(&self.name.to_ascii_lowercase().as_str())
+        !self.name.to_ascii_lowercase().split(['-', '_']).any(|part| OTHER_ENDS.contains(&part))
     }
 }
 
@@ -220,6 +220,20 @@ pub fn copied(text: &str) -> Vec<String> {
     copied
 }
 
+/// Whether a Dockerfile writes a file of the name that a path ends in, or gives that name to one that has another.
+pub(crate) fn makes_file(text: &str, path: &str) -> bool {
+    let is_it = |word: &str| last_part(word) == last_part(path);
+    instructions(text).iter().any(|(_, instruction)| {
+        let instruction = instruction.replace('>', " > ");
+        let words = instruction.split([' ', '\t', '[', ']', '"', ',', ';']);
+        match words.filter(|word| !word.is_empty() && !word.starts_with("--")).collect::<Vec<_>>().as_slice() {
+            ["COPY" | "ADD", source, target] => is_it(target) && !is_it(source),
+            ["RUN", words @ ..] => words.array_windows().any(|[before, word]| *before == ">" && is_it(word)),
+            _ => false,
+        }
+    })
+}
+
 /// What is no list of words in JSON is a script.
 fn call(text: &str, line: u32, shell: Option<&[String]>) -> Call {
     if let Some(words) = serde_json::from_str(text).ok().filter(|_| text.starts_with('[')) {
@@ -302,6 +316,7 @@ mod tests {
             ("ARG HUB=\"gcr.io\" TAG=1\nARG BASE=${HUB}/static\nFROM ${BASE}:$TAG", "gcr.io/static:1"),
             ("ARG BASE=\nFROM ${BASE:-scratch}", "scratch"),
             ("ARG KIND=bare\nFROM scratch AS end-bare\nFROM debian AS end-full\nFROM end-$KIND", "scratch"),
+            ("FROM golang AS web-dev\nCMD air\nFROM scratch\nCMD [\"/web\"]", "scratch"),
             ("ARG BASE\nFROM ${BASE}", "${BASE}"),
             ("FROM golang\nARG BASE=scratch\nFROM $BASE", "$BASE"),
         ] {

@@ -7,7 +7,7 @@ pub(super) mod evidence;
 pub(super) mod fellows;
 mod fitting;
 mod help;
-mod installs;
+pub(super) mod installs;
 mod keys;
 mod line;
 mod lost_null;

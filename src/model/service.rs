@@ -238,6 +238,8 @@ pub(crate) fn names_file_system(name: &str) -> bool {
         "nfs4",
         "nfsclient",
         "efs",
+        "cfs",
+        "fss",
         "fsx",
         "cephfs",
         "azurefile",
@@ -250,8 +252,15 @@ pub(crate) fn names_file_system(name: &str) -> bool {
         "gcsfuse",
         "juicefs",
     ];
-    const IN_WORDS: &[&str] =
-        &["alicloud-nas", "azure-file", "ceph-filesystem", "file.csi.azure.com", "fuseim.pri/ifs", "nasplugin.csi"];
+    const IN_WORDS: &[&str] = &[
+        "alicloud-nas",
+        "azure-file",
+        "ceph-filesystem",
+        "file.csi.azure.com",
+        "fuseim.pri/ifs",
+        "ibmc-file",
+        "nasplugin.csi",
+    ];
     // GKE's classes for Filestore.
     ["enterprise-rwx", "premium-rwx", "standard-rwx"].contains(&name)
         || name.split(|c: char| !c.is_ascii_alphanumeric()).any(|part| SYSTEMS.contains(&part))

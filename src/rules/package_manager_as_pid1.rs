@@ -37,6 +37,9 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
                 format!("by `node` without `{manager}`{exec}{unless}")
             }
             (_, Some(word)) => from_packages(&format!("{manager} {word}")),
+            ("yarn", _) if cluster.has_plug_and_play(container) => format!(
+                "by the command behind the script's name in `package.json`, with `node -r ./.pnp.cjs` for `node`{exec}: Plug'n'Play has no `node_modules`"
+            ),
             _ => format!(
                 "by the command behind the script's name in `package.json`, such as {example}; programs of packages are in `node_modules/.bin/`, and a `pre` script no longer runs"
             ),
@@ -57,7 +60,11 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
             _ if may_pass => {
                 "; in this image, npm 10.8 and later pass the signal on to a script that is a single command"
             }
-            "npm" if verb.is_none() && !runs_node(&process.entry.command) => {
+            "npm"
+                if verb.is_none()
+                    && process.entry.pid1 != Pid1::DependsOnShell
+                    && !runs_node(&process.entry.command) =>
+            {
                 "; with npm 10.9 or later, `exec` in front of the script's last program, behind any `NAME=value`, does it, too"
             }
             _ => "",

@@ -41,7 +41,9 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
                 };
                 lost.weighed(cluster, finding, serves_clients)
             };
-            let finding = match other.as_ref().or(candidates.first()) {
+            // The help is for that one: the only named one may lie behind it.
+            let nameless = cluster.nameless_port(workload, protocol).filter(|_| candidates.len() == 1);
+            let finding = match other.or(nameless).or(candidates.first().copied()) {
                 Some(it) => {
                     finding.because(it.name.place().unwrap_or(it.span), format!("a port of {}", workload.title()))
                 }

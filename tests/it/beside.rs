@@ -89,6 +89,16 @@ fn where_a_script_is_not_certain_everything_stays_as_it_is() {
         ("a volume hides it", &[("docker/web.sh", LAST), recipe], mounted),
         ("nobody can read it", &[("docker/web.sh", "#!/bin/sh\nif bin/tide\n")], own),
         ("it is not there", &[recipe], own),
+        (
+            "another gets its name",
+            &[("web.sh", LAST), ("Dockerfile", "FROM debian\nCOPY live.sh /app/web.sh\n")],
+            copied,
+        ),
+        (
+            "one is written",
+            &[("web.sh", LAST), ("Dockerfile", "FROM debian\nCOPY . .\nRUN make-it >/app/web.sh\n")],
+            copied,
+        ),
     ] {
         let told = told(files, container);
         assert!(
@@ -123,6 +133,17 @@ fn where_a_dockerfile_is_not_certain_everything_stays_as_it_is() {
     let blocks = from("python:3.13-slim", "CMD bin/tide --port 8080");
     for (why, files, container) in [
         ("it hands over", vec![("Dockerfile", from("python:3.13-slim", "CMD exec bin/tide"))], tide),
+        (
+            "it takes the way with `exec`",
+            vec![("Dockerfile", from("debian", "ENV A=1\nCMD if [ $A = 1 ]; then exec b; fi; c | d"))],
+            tide,
+        ),
+        (
+            "there is one for production",
+            vec![("Dockerfile", blocks.clone()), ("Dockerfile-prod", from("debian", "CMD [\"a\"]"))],
+            tide,
+        ),
+        ("bash gives way", vec![("Dockerfile", from("amazoncorretto:25", "CMD bin/tide"))], tide),
         ("it has no shell", vec![("Dockerfile", from("python:3.13-slim", "CMD [\"bin/tide\"]"))], tide),
         ("busybox gives way", vec![("Dockerfile", from("python:3.13-alpine", "CMD bin/tide"))], tide),
         ("the base may have an entrypoint", vec![("Dockerfile", from("example/base", "CMD bin/tide | tee log"))], tide),
@@ -1633,4 +1654,32 @@ fn an_old_flux_stands_for_a_cluster_without_the_sleep_of_the_kubelet() {
         let (_, diff, _) = run(&folder, &["--diff", "--select=missing-prestop-delay"]);
         assert_eq!(diff.contains("seconds: 10"), is_native, "{version}: {diff}");
     }
+}
+
+#[test]
+fn a_delay_may_be_built_into_the_image() {
+    const SETTINGS: &str = "src/main/resources/application.properties";
+    let recipe = |more: &str| format!("FROM eclipse-temurin:25\nCOPY . .\n{more}\nCMD [\"java\"]\n");
+    for (more, settings, delays) in [
+        ("ENV SHUTDOWN_DELAY=15s", "", true),
+        ("ENV SHUTDOWN_DELAY=0", "", false),
+        ("", "quarkus.shutdown.delay-enabled=true\nquarkus.shutdown.delay=15s\n", true),
+        ("", "quarkus.shutdown.delay=15s\n", false),
+    ] {
+        let files = [("Dockerfile", &*recipe(more)), ("pom.xml", "<project/>"), (SETTINGS, settings)];
+        assert_eq!(told(&files, "          image: example/tide:3f2c1ab").is_empty(), delays, "{more}{settings}");
+    }
+}
+
+#[test]
+fn the_way_around_a_package_manager_works() {
+    let help = |settings: &str, command: &str| {
+        let files = [("Dockerfile", "FROM node:26\nCOPY . .\n"), (".yarnrc.yml", settings)];
+        told(&files, &format!("          image: example/tide:3f2c1ab\n          command: {command}")).concat()
+    };
+    assert!(help("yarnPath: yarn.cjs\n", "[yarn, start]").contains("`node -r ./.pnp.cjs`"));
+    assert!(help("nodeLinker: node-modules\n", "[yarn, start]").contains("`node_modules/.bin/`"));
+    assert!(help("", "[npm, start]").contains("with npm 10.9"));
+    let behind_shell = help("", "[sh, -c, 'migrate && npm start']");
+    assert!(behind_shell.contains("start the program itself") && !behind_shell.contains("with npm 10.9"));
 }

@@ -52,6 +52,15 @@ impl Cluster<'_> {
             || self.is_told_by_config_map(container, least)
             || self.has_delay_by_name(container, least)
             || self.waits_by_package(container, least)
+            || self.waits_by_image(container, least)
+    }
+
+    /// Whether the settings that the project builds into a container's image have such a delay, unless it has a hook.
+    fn waits_by_image(&self, container: ContainerRef<'_>, least: Duration) -> bool {
+        let delays = |text: &String| {
+            named::has_delay(text, least) || text.contains("shutdown.delay-enabled=true") && sets_delay("", text, least)
+        };
+        !self.has_hook(container) && self.built_in_settings(container).iter().any(delays)
     }
 
     /// Whether a container's program needs a package that waits long enough by default.

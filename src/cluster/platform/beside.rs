@@ -7,7 +7,7 @@ use super::deaf::Interpreter;
 use super::own_image::OwnImages;
 use super::repositories::{Repositories, Repository, TooOld};
 use crate::cluster::{Cluster, ContainerRef, Image, WorkloadRef};
-use crate::hook::interpreter;
+use crate::hook::{self, interpreter};
 use crate::model::{Container, Object};
 use crate::source::up_from;
 
@@ -133,7 +133,8 @@ impl Cluster<'_> {
             let text = is_built_here.then(|| self.read(&repository, &path))?.filter(|it| interpreter(it).is_some())?;
             return Some(OwnScript { word: word.to_owned(), path, text });
         }
-        let (path, is_whole) = repository.script(word)?;
+        let is_written_there = || self.recipe_text(container).is_some_and(|(_, text)| hook::makes_file(&text, word));
+        let (path, is_whole) = repository.script(word).filter(|_| !is_written_there())?;
         // A path such as `./config/docker/web.sh` is hardly in two repositories. Of a script further up somebody has to
         // make a part of the image.
         let has_recipe = || repository.files.iter().any(|path| is_dockerfile(path));
@@ -162,11 +163,29 @@ fn is_in_bin(path: &str) -> bool {
 
 /// Whether a path is that of a recipe for an image.
 pub fn is_dockerfile(path: &str) -> bool {
+    ending_of_recipe(path).is_some()
+}
+
+/// Endings and folders of Dockerfiles that only say that these are for users.
+const FOR_USERS: &[&str] = &["deploy", "k8s", "kubernetes", "prod", "production", "release"];
+
+/// Whether a word is one of them.
+pub(super) fn is_ending_for_users(word: &str) -> bool {
+    FOR_USERS.iter().any(|it| it.eq_ignore_ascii_case(word))
+}
+
+/// What tells such a file from others in its folder: `web` of `Dockerfile-web`, nothing of `Dockerfile`.
+pub(super) fn ending_of_recipe(path: &str) -> Option<&str> {
     let name = path.rsplit('/').next().unwrap_or(path);
-    name == "Dockerfile"
-        || name == "Containerfile"
-        || name.ends_with(".Dockerfile")
-        || name.strip_prefix("Dockerfile.").is_some_and(|suffix| suffix != "dockerignore")
+    if name == "Dockerfile" || name == "Containerfile" {
+        return Some("");
+    }
+    let behind = name.strip_prefix("Dockerfile");
+    // `dockerfile.go` is a program.
+    let for_users = || behind.or_else(|| name.strip_prefix("dockerfile.")).filter(|it| is_ending_for_users(it));
+    let before = || name.strip_suffix(".Dockerfile").or_else(|| name.strip_suffix(".dockerfile"));
+    let ending = behind.and_then(|it| it.strip_prefix(['.', '-', '_'])).or_else(for_users).or_else(before);
+    ending.filter(|it| !it.ends_with("dockerignore"))
 }
 
 /// What the files are called by which Maven and Gradle build. Jib and buildpacks make an image of that without a Dockerfile.

@@ -4,13 +4,14 @@ use std::collections::BTreeSet;
 use std::path::Path;
 use std::sync::Arc;
 
-use super::beside::{is_called_after, is_dockerfile, is_foreign, is_java_build, is_private};
+use super::beside::{ending_of_recipe, is_called_after, is_ending_for_users, is_foreign, is_java_build, is_private};
 use super::process::BARE;
 use super::repositories::Repository;
 use super::shells::has_dash;
 use crate::cluster::{Cluster, ContainerRef, Image, Purpose};
 use crate::hook::{self, Call, Dockerfile};
 use crate::model::{Body, Container, Object};
+use crate::source::folder_of;
 
 /// What the image of a container starts.
 pub(super) struct OwnImage {
@@ -25,8 +26,6 @@ pub(super) struct OwnImage {
 
 /// Folders that say nothing about what is built in them.
 const PLAIN_FOLDERS: &[&str] = &["docker", "build", "container", "containers", "deploy", "deployment", "images", "src"];
-/// Endings and folders of Dockerfiles that only say that these are for users.
-const FOR_USERS: &[&str] = &["prod", "production", "release"];
 /// Endings of Dockerfiles that are not for users, or only help to build others.
 const OTHER_ENDS: &[&str] =
     &["dev", "development", "local", "test", "tests", "ci", "debug", "base", "builder", "build", "quick", "e2e"];
@@ -79,6 +78,22 @@ impl Cluster<'_> {
         };
         let path = repository.files.iter().find(is_its)?.clone();
         Some((repository, path))
+    }
+
+    /// What is set in the image of a container, unless the container sets it anew: the variables of its Dockerfile, and the
+    /// settings of a program in Java.
+    pub(in crate::cluster) fn built_in_settings(&self, container: ContainerRef<'_>) -> Vec<String> {
+        let Some((repository, path)) = self.recipe_path(container) else { return Vec::new() };
+        let recipe = self.read(&repository, &path).and_then(|text| hook::dockerfile(&text));
+        let variables = recipe.into_iter().flat_map(|it| it.variables);
+        let variables = variables.filter(|(name, _)| container.env.iter().all(|it| it.name != *name));
+        let builds = repository.files.iter().filter(|it| is_java_build(it)).map(|it| folder_of(it));
+        let build = builds.filter(|it| Path::new(&path).starts_with(it)).max_by_key(|it| it.len());
+        let files = ["properties", "yaml", "yml"].into_iter().filter_map(|ending| {
+            let file = format!("{}/src/main/resources/application.{ending}", build?);
+            self.read(&repository, file.trim_start_matches('/'))
+        });
+        variables.map(|(name, value)| format!("{name}={value}")).chain(files).collect()
     }
 
     /// Whether a container has the repository that `helm create` writes, and is no nginx: it is alone in its pod, has no settings
@@ -253,20 +268,12 @@ pub(super) fn is_only_recipe_in(repository: &Repository, folder: &str) -> bool {
 
 /// What is built by a Dockerfile: its ending, its folder, or the repository; `None` for those that serve other ends.
 fn title<'r>(path: &'r str, repository: &'r Repository) -> Option<&'r str> {
-    let (folders, name) = path.rsplit_once('/').unwrap_or(("", path));
+    let folders = folder_of(path);
     let is_other = |folder: &str| Purpose::of_folder(folder) != Purpose::Use || VENDORED.contains(&folder);
-    if !is_dockerfile(path) || folders.split('/').any(is_other) {
-        return None;
-    }
-    let ending = name.strip_prefix("Dockerfile.").or_else(|| name.strip_suffix(".Dockerfile"));
-    match ending {
-        Some(ending) if OTHER_ENDS.contains(&ending) => None,
-        Some(ending) if !FOR_USERS.contains(&ending) => Some(ending),
-        _ => {
-            let is_name = |it: &&str| !it.is_empty() && !PLAIN_FOLDERS.contains(it) && !FOR_USERS.contains(it);
-            Some(folders.rsplit('/').find(is_name).unwrap_or(&repository.name))
-        }
-    }
+    let ending = ending_of_recipe(path).filter(|it| !OTHER_ENDS.contains(it) && !folders.split('/').any(is_other))?;
+    let is_name = |it: &&str| !it.is_empty() && !is_ending_for_users(it);
+    let folders = folders.rsplit('/').map(|it| it.trim_start_matches('.')).filter(|it| !PLAIN_FOLDERS.contains(it));
+    Some([ending].into_iter().chain(folders).find(is_name).unwrap_or(&repository.name))
 }
 
 /// The part of the project that an image is called after: `backend` for `example/shop-backend` in `shop`.
@@ -331,6 +338,11 @@ mod tests {
             ("docker/production/Dockerfile", Some("tide")),
             ("api/docker/Dockerfile.prod", Some("api")),
             ("docker/web.Dockerfile", Some("web")),
+            ("Dockerfile-prod", Some("tide")),
+            ("DockerfileProd", Some("tide")),
+            (".deploy/prod.dockerfile", Some("tide")),
+            ("Dockerfile_web", Some("web")),
+            ("dockerfile.go", None),
             ("Dockerfile.dev", None),
             ("tests/Dockerfile", None),
             ("vendor/app/Dockerfile", None),

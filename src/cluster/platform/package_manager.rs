@@ -45,7 +45,14 @@ impl Cluster<'_> {
         ["npm", "npx", "pnpm"].contains(&manager) && self.sh_gives_way(container)
     }
 
-    /// Whether it does so for certain: it needs no shell, or `package.json` has such a version or such a script.
+    /// Whether Yarn finds the packages of a container's program without `node_modules`, as it does from version 2 on.
+    pub(crate) fn has_plug_and_play(&self, container: ContainerRef<'_>) -> bool {
+        let Some((repository, recipe)) = self.recipe_path(container) else { return false };
+        let found = self.nearest_above(&repository, &recipe, &[".yarnrc.yml"]);
+        found.is_some_and(|(_, texts)| texts.iter().all(|it| !it.contains("node-modules") && !it.contains("pnpm")))
+    }
+
+    /// Whether a package manager reaches its program for certain: it needs no shell, or `package.json` has such a version or such a script.
     fn passes_signal_on(&self, container: ContainerRef<'_>, manager: &str, arguments: &[String]) -> bool {
         if manager == "pnpm" && arguments.first().is_some_and(|it| it == "exec") {
             return true;

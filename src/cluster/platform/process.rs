@@ -127,7 +127,8 @@ impl Cluster<'_> {
                 let words = words(container)?;
                 let start =
                     if words.is_empty() { self.image_start(container)? } else { self.start_of(container, &words, 0) };
-                Some(((container.workload.id, container.index), start))
+                let key = (container.workload.id, container.index);
+                (!self.hands_over_earlier(container, &start.entry)).then_some((key, start))
             };
             self.started().filter_map(entry).collect()
         });

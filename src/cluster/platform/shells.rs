@@ -63,9 +63,12 @@ fn has_busybox(image: &str) -> bool {
         || ["eclipse-mosquitto", "netshoot"].contains(&image.name)
 }
 
-/// Whether an image is one of Red Hat's, whose `sh` is bash, or built upon one as Confluent's are from version 6 on.
+/// Whether an image is one of Red Hat's or their like, whose `sh` is bash, or built upon one as Confluent's are from version 6 on.
 /// Source: confluentinc/common-docker `base/Dockerfile.ubi8`.
 fn is_of_red_hat(image: &str) -> bool {
-    ["registry.access.redhat.com/", "registry.redhat.io/"].iter().any(|registry| image.starts_with(registry))
+    const ALIKE: &[&str] =
+        &["almalinux", "amazoncorretto", "amazonlinux", "centos", "fedora", "oraclelinux", "rockylinux"];
+    ALIKE.contains(&Image::parse(image).name)
+        || ["registry.access.redhat.com/", "registry.redhat.io/"].iter().any(|registry| image.starts_with(registry))
         || image.contains("confluentinc/cp-") && Image::parse(image).version().first().is_none_or(|major| *major >= 6)
 }

@@ -296,7 +296,11 @@ impl Cluster<'_> {
                     || it.is_job()
                     || it.id != rightful.id && self.containers(it).all(only_fetches)
             };
-            let parts = !has(stranger.workload)
+            // A canary, or the next release, has another value and is to answer, too.
+            let is_of_release =
+                matches!(label.key.rsplit('/').next(), Some("color" | "colour" | "slot" | "track" | "version"));
+            let parts = !is_of_release
+                && !has(stranger.workload)
                 && workloads.all(|workload| has(workload) || may_go(workload))
                 && self.release_labels_of_workload(rightful).all(|release| release.key != label.key);
             parts.then_some((label.key.as_str(), value))

@@ -140,8 +140,13 @@ fn is_of_csi(container: &Container) -> bool {
 impl Cluster<'_> {
     /// Whether the pods of a workload declare a port of some protocol without a name.
     pub fn has_nameless_port(&self, workload: WorkloadRef<'_>, protocol: &str) -> bool {
+        self.nameless_port(workload, protocol).is_some()
+    }
+
+    /// The first such port.
+    pub(crate) fn nameless_port<'c>(&'c self, workload: WorkloadRef<'c>, protocol: &str) -> Option<&'c ContainerPort> {
         let mut ports = self.containers(workload).flat_map(|it| &it.container.ports);
-        ports.any(|port| port.name.is_absent() && speaks(&port.protocol, protocol))
+        ports.find(|port| port.name.is_absent() && speaks(&port.protocol, protocol))
     }
 
     /// The names by which a container's probes and hooks ask for a port that it certainly does not have.
@@ -334,7 +339,7 @@ impl Cluster<'_> {
             let asks = |it: &ServicePort| matches!(it.target.known(), Some(PortRef::Name(its)) if its == name);
             other.ports.iter().any(asks) && other.ports.iter().any(leads_there)
         };
-        are_at_odds(name, own)
+        are_at_odds(name, own) && !((name, own) == ("https", "http") && has_plain_pods(service))
             || purpose(name) == purpose("http") && purpose(own).is_none() && !may_stand_for(name, own)
             || purpose(name) == purpose("http") && own == "php" && port.port.known() == Some(&FASTCGI)
             || are_siblings(name, own)
@@ -432,6 +437,13 @@ fn may_have(ports: &[ContainerPort], name: &str, protocol: Option<&str>) -> bool
 /// Whether the protocol of a port, as it is written, may be this one.
 pub(in crate::cluster) fn speaks(written: &Field<String>, protocol: &str) -> bool {
     written.is_unknown() || written.known().map_or("TCP", String::as_str) == protocol
+}
+
+/// Whether TLS ends at the load balancer of a Service. Source: cloud-provider-aws `docs/service_controller.md`.
+fn has_plain_pods(service: Of<'_, Service>) -> bool {
+    let said =
+        |key| service.object.metadata.annotations.value(&format!("service.beta.kubernetes.io/aws-load-balancer-{key}"));
+    said("ssl-cert").is_some() && !matches!(said("backend-protocol"), Some("https" | "ssl"))
 }
 
 #[cfg(test)]

@@ -354,7 +354,9 @@ impl Cluster<'_> {
         let instead = if budget.max_unavailable.is_absent() { "" } else { " in place of `maxUnavailable`" };
         let least = format!("write `minAvailable` as an integer{instead}");
         match uncountable {
-            Uncountable::NoController(_) => format!("{least}, or let a Deployment make the pods"),
+            Uncountable::NoController(_) => format!(
+                "let a Deployment make the pods, or {least} if some may be lost: nothing recreates an evicted one"
+            ),
             Uncountable::Owner(workload) if alone && workload.is_per_node() => {
                 "delete the budget: a drain leaves the pods of a DaemonSet alone".to_owned()
             }

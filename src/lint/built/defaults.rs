@@ -4,7 +4,7 @@ use std::cell::LazyCell;
 
 use foldhash::{HashMap, HashSet};
 
-use super::installs::{Given, changer_of, is_installed, takes_defaults, value_in};
+use super::installs::{Given, changer_of, installers_of, takes_defaults, value_in};
 use super::{Instance, keys};
 use crate::cluster::{Cluster, Purpose, Repositories, is_for_users};
 use crate::compose::Rendering;
@@ -108,7 +108,7 @@ pub(super) fn settle(found: &mut [Instance], worlds: &[&World], project: &Projec
 fn is_deployed(world: &World, project: &Project<'_>) -> bool {
     let files = world.rendering.templates.iter().filter_map(|id| project.file(*id));
     let mut recipes = files.filter(|it| is_recipe(it.source.location()));
-    let is_scripted = |(all, _): &(&Repositories, _)| recipes.any(|it| is_installed(&it.source, all));
+    let is_scripted = |(all, _): &(&Repositories, _)| recipes.any(|it| installers_of(&it.source, all).next().is_some());
     Purpose::of(&world.file.source) == Purpose::Use
         && (!world.rendering.applied_by().is_empty() || project.repositories.as_ref().is_some_and(is_scripted))
 }
