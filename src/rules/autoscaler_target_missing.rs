@@ -78,6 +78,10 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
             finding.help = finding.help.map(|help| format!("delete it; or, {}, {help}", obstacle.condition()));
             finding = finding.because(obstacle.place, obstacle.why).repair(None);
         }
+        if let Some(caution) = meant.and_then(|meant| cluster.caution_with_autoscaler(meant, autoscaler)) {
+            finding.help = finding.help.map(|help| format!("{help}; {caution}"));
+            finding.repair = None;
+        }
         if let Some((pods, most)) = pods.zip(autoscaler.max.known()).filter(|(pods, most)| pods > most) {
             finding.help = finding.help.map(|help| format!("{help}, if {most} of its {pods} pods are enough"));
             finding.repair = None;

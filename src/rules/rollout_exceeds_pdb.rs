@@ -3,6 +3,9 @@ use crate::finding::{Finding, Severity};
 use crate::repair::Repair;
 use crate::words::count;
 
+/// From so many rounds on, an update that keeps to the budget takes longer than people wait.
+const MANY_ROUNDS: i64 = 20;
+
 pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
     for workload in cluster.workloads().filter(|workload| !workload.is_stateful()) {
         for budget in cluster.budgets_of(workload) {
@@ -35,6 +38,15 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
                     &[("maxUnavailable", allowed)],
                 ))
                 .about(workload.subject());
+            let rounds = rollout.replicas / (allowed + rollout.surge).max(1);
+            let finding = if rounds < MANY_ROUNDS {
+                finding
+            } else {
+                let slow = format!(
+                    "set `maxUnavailable: {allowed}` in the strategy, with which an update takes {rounds} rounds"
+                );
+                finding.help(format!("let the budget allow as many, by a percentage; or {slow}")).repair(None)
+            };
             // What takes work from a queue does it later.
             let is_late = workload.takes_work() && cluster.exposure_of(workload).is_none();
             out.push(if is_late { finding.severity(Severity::Info) } else { finding });

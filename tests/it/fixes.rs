@@ -186,7 +186,7 @@ fn what_another_file_has_something_against_is_not_fixed() {
         let files = [
             ("base/kustomization.yaml", "resources: [web.yaml]\n"),
             ("base/web.yaml", web),
-            ("prod/budget.yaml", budget),
+            ("prod/budget.yaml", if prod.contains("budget.yaml") { budget } else { "" }),
             ("prod/kustomization.yaml", prod),
             ("staging/kustomization.yaml", more),
         ];

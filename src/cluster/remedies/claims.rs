@@ -34,7 +34,9 @@ impl Cluster<'_> {
                 "if its pods can share them, {shared}; else to one per pod by `volumeClaimTemplates`, for which it has to be created anew"
             )
         } else {
-            format!("if its pods can share them, {shared}; else into a StatefulSet with a claim per pod")
+            format!(
+                "if its pods can share them, {shared}; else run one pod, or a StatefulSet with a claim per pod if none needs the files of another"
+            )
         }
     }
 

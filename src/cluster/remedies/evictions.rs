@@ -363,8 +363,13 @@ impl Cluster<'_> {
             _ if alone => least,
             _ => {
                 let title = workload.title();
+                let how = if workload.is_job() {
+                    ", as by `matchExpressions: [{key: job-name, operator: DoesNotExist}]`"
+                } else {
+                    ""
+                };
                 format!(
-                    "narrow the selector so that it leaves out {title}, or {least}, below the number of the other pods"
+                    "narrow the selector so that it leaves out {title}{how}, or {least}, one below the number of the other pods"
                 )
             }
         }

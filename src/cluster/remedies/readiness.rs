@@ -243,6 +243,7 @@ fn other_request(container: ContainerRef<'_>, wanted: i64) -> Option<String> {
 fn request(container: ContainerRef<'_>, probe: &Probe) -> Option<(i64, String)> {
     let Action::HttpGet { path, port, scheme, host, headers } = &probe.action.as_ref()?.value else { return None };
     let (path, port) = (path.known()?, container.number_of(port.known()?)?);
+    let path = for_readiness(path);
     let scheme = scheme.known().filter(|scheme| *scheme != "HTTP");
     let scheme = scheme.map_or_else(String::new, |scheme| format!(", scheme: {scheme}"));
     let host = host.known().map_or_else(String::new, |host| format!(", host: {host}"));
@@ -250,6 +251,18 @@ fn request(container: ContainerRef<'_>, probe: &Probe) -> Option<(i64, String)> 
     let slow = probe.timeout.known().filter(|seconds| **seconds > 1);
     let slow = slow.map_or_else(String::new, |seconds| format!(" and `timeoutSeconds: {seconds}`"));
     Some((port, format!("`httpGet: {{path: {path}, port: {port}{scheme}{host}}}`{headers}{slow}")))
+}
+
+/// The path of another probe as it stands between braces, without what lets a Vault pass that is sealed.
+/// Source: <https://developer.hashicorp.com/vault/api-docs/system/health>
+fn for_readiness(path: &str) -> String {
+    let (path, query) = path.split_once('?').unwrap_or((path, ""));
+    let counts = |it: &&str| !it.is_empty() && !it.starts_with("sealedcode=") && !it.starts_with("uninitcode=");
+    match query.split('&').filter(counts).collect::<Vec<_>>().join("&") {
+        query if query.is_empty() => path.to_owned(),
+        // To go-yaml a `?` ends a plain text there.
+        query => format!("\"{path}?{query}\""),
+    }
 }
 
 /// The port that a container declares for its work, if any, and its number.

@@ -165,7 +165,10 @@ impl Cluster<'_> {
         }
         match workload.kind {
             WorkloadKind::Deployment | WorkloadKind::DeploymentConfig if !may_be_many => {
-                self.advise_recreate(workload, "", &format!(", or {ONE_LESS}{after}"))
+                // A rolling update does not wait for the end of the old pod, which still writes.
+                let or =
+                    if self.sign_of_state(workload).is_some() { String::new() } else { format!(", or {ONE_LESS}") };
+                self.advise_recreate(workload, "", &format!("{or}{after}"))
             }
             _ if self.strategy_of(workload).keeps_old_pods() => {
                 format!(
@@ -184,7 +187,11 @@ impl Cluster<'_> {
         // A claim stays on the node of the old pod.
         let is_held = self.held_claims(workload).next().is_some();
         let or = if is_held { "" } else { "; but leave it where one is kept free, or an autoscaler adds a node" };
-        if pods == 1 { self.stop_first_advice(workload, or) } else { format!("{ONE_LESS}{or}") }
+        if pods == 1 {
+            self.stop_first_advice(workload, &format!(", and put up with a gap{or}"))
+        } else {
+            format!("{ONE_LESS}{or}")
+        }
     }
 
     /// How an update goes on in a full quota, where to `raise` it lets a second pod start.

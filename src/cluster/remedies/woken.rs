@@ -3,7 +3,7 @@
 use crate::cluster::relations::exposure::declares;
 use crate::cluster::{Cluster, Need, Of, WorkloadRef};
 use crate::finding::Finding;
-use crate::model::{Autoscaler, Body, Object};
+use crate::model::{Autoscaler, AutoscalerKind, Body, Object};
 use crate::repair::{Change, Repair, Value};
 use crate::source::Span;
 
@@ -182,6 +182,22 @@ impl Cluster<'_> {
         let mut needs = of_budgets.into_iter().chain((least == 1).then_some((2, "it may leave one pod")));
         let (enough, harm) = needs.find(|&(enough, _)| least < enough && enough <= pods)?;
         Some(format!("raise its minimum to {enough} with that, or {harm}"))
+    }
+
+    /// What speaks against an autoscaler that would begin to work on a workload, whatever its numbers of today are.
+    pub(crate) fn caution_with_autoscaler(
+        &self,
+        workload: WorkloadRef<'_>,
+        autoscaler: Of<'_, Autoscaler>,
+    ) -> Option<&'static str> {
+        let is_woken = autoscaler.kind != AutoscalerKind::ScaledObject || autoscaler.goes_by_clock();
+        if self.quorum_of(workload).is_some() {
+            Some("but better delete it: the members of a group that votes do not come and go with the load")
+        } else if !is_woken && autoscaler.minimum() == Some(0) && self.exposure_of(workload).is_some() {
+            Some("raise its minimum with that: it may leave no pod, and no request starts one")
+        } else {
+            None
+        }
     }
 
     /// Whether the workload around a place would get requests that are meant for another one, as soon as it runs.
