@@ -20,6 +20,7 @@ mod shell;
 mod signals;
 mod stops;
 mod time;
+mod ways;
 mod wrappers;
 
 use std::time::Duration;
@@ -32,6 +33,7 @@ pub(crate) use fill::filled;
 pub(crate) use outcome::{always_succeeds, ends_well};
 pub(crate) use plain::{in_shell, is_one_path, joined_option};
 pub use plain::{join_words, split_words};
+pub(crate) use ways::comes_to_exec;
 pub(crate) use wrappers::{interpreter, is_shell, sole_command, unwrapped, without_preamble, without_version};
 
 use effect::{Effect, Status};

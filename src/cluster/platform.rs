@@ -50,6 +50,5 @@ pub(super) mod stores;
 pub(super) mod unready;
 pub(super) mod unwritten;
 mod uwsgi;
-mod ways;
 pub(super) mod work;
 pub(super) mod workers;

@@ -98,7 +98,8 @@ struct Stage {
 
 impl Stage {
     fn is_for_users(&self) -> bool {
-        !self.name.to_ascii_lowercase().split(['-', '_']).any(|part| OTHER_ENDS.contains(&part))
+        let name = self.name.to_ascii_lowercase();
+        name.contains("no-") || !name.split(['-', '_']).any(|part| OTHER_ENDS.contains(&part))
     }
 }
 

@@ -7,7 +7,7 @@ pub(super) mod evidence;
 pub(super) mod fellows;
 mod fitting;
 mod help;
-pub(super) mod installs;
+mod installs;
 mod keys;
 mod line;
 mod lost_null;
@@ -15,6 +15,7 @@ mod merge;
 mod offers;
 mod plain;
 mod released;
+mod scripts;
 pub(super) mod sent;
 mod several;
 mod shared;
@@ -231,7 +232,8 @@ impl Project<'_> {
             let mut found =
                 run(&project.cluster, config, |rule| !RUNS_LAST.contains(&rule.id), &elsewhere, &in_turn, &|_| {});
             found.retain_mut(|(rule, finding)| {
-                !ASK_FOR_BUDGET.contains(&rule.id) || self.lacks_budget(finding, &project.cluster, alike, fellows)
+                !ASK_FOR_BUDGET.contains(&rule.id)
+                    || self.lacks_budget(finding, &project.cluster, alike, fellows, plain)
             });
             for (_, finding) in found.iter_mut().filter(|(rule, _)| rule.id == "rwo-volume-blocks-surge") {
                 let help = alike.iter().find_map(|it| fellows.claim_advice(it, &project.cluster, finding.subject));

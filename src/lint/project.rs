@@ -27,7 +27,6 @@ mod restarted;
 mod run;
 mod scripted;
 pub(super) mod silence;
-mod superseded;
 mod unbuilt;
 pub(super) mod weigh;
 
@@ -317,9 +316,6 @@ impl<'f> Project<'f> {
         let repositories = self.repositories.as_ref().map(|(repositories, _)| *repositories);
         if let Some(worlds) = self.worlds {
             forgotten::settle(&mut diagnostics, worlds, repositories, &self.files);
-            if let Some(repositories) = repositories {
-                superseded::settle(&mut diagnostics, worlds, repositories, &self.files);
-            }
         }
         let printed = self.worlds.map(|worlds| printed::settle(&mut diagnostics, worlds, &self.files));
         ended::settle(&mut diagnostics, self.history, &self.files, &self.sources, self.worlds, repositories, &groups);

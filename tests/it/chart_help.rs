@@ -685,7 +685,7 @@ fn an_error_of_a_default_is_for_nobody_where_each_script_has_another_number() {
     for (values, severity) in [
         ("-f live.yaml", "info"),
         ("-f live.yaml --set delay=45", "error"),
-        ("--set tag=2", "error"),
+        ("--set delay=60", "error"),
         ("-f live.yaml\nhelm install trial ./web", "error"),
     ] {
         write("deploy.sh", &format!("helm upgrade web ./web {values}\n"));
@@ -706,7 +706,7 @@ fn the_defaults_of_a_chart_are_for_nobody_where_it_is_only_installed_within_anot
     for (pods, script, severity) in [
         (3, "helm upgrade shop ./shop", "info"),
         (1, "helm upgrade shop ./shop", "error"),
-        (3, "helm upgrade shop ./shop\nhelm upgrade web charts/web", "error"),
+        (3, "helm upgrade shop ./shop\nhelm upgrade web charts/web --set replicas=1", "error"),
         (3, "", "error"),
     ] {
         write("shop/values.yaml", &format!("web: {{replicas: {pods}}}\n"));

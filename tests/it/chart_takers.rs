@@ -243,25 +243,3 @@ fn releases_that_are_called_after_environments_have_their_own_numbers() {
     let said = String::from_utf8_lossy(&said);
     assert!(said.contains("of 3 pods") && said.contains("of 2 pods"), "{said}");
 }
-
-#[test]
-fn plain_manifests_are_left_behind_where_a_pipeline_installs_the_same_by_a_chart() {
-    const INSTALLS: &str = "run: helm upgrade --install web ./helm\n";
-    for (plain, pipeline, readme, severity) in [
-        (WEB, INSTALLS, "", "info"),
-        (WEB, INSTALLS, "Or `kubectl apply -f k8s/`.\n", "warning"),
-        (WEB, &format!("{INSTALLS}more: kubectl apply -f $FOLDER\n"), "", "warning"),
-        (WEB, "run: helm lint ./helm\n", "", "warning"),
-        (&WEB.replace("web", "till"), INSTALLS, "", "warning"),
-    ] {
-        let Some((project, write)) = begin_chart("helm") else { return };
-        write(".git/HEAD", "");
-        write("helm/templates/web.yaml", WEB);
-        write("k8s/all.yaml", plain);
-        write(".github/workflows/ship.yml", pipeline);
-        write("README.md", readme);
-        let report = report(project.path(), &["--isolated", "--select", "missing-prestop-delay"]);
-        let found = report["diagnostics"].as_array().unwrap().iter().find(|it| it["file"] == "k8s/all.yaml").unwrap();
-        assert_eq!(found["severity"], severity, "{plain}{pipeline}{readme}");
-    }
-}

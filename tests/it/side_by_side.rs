@@ -91,7 +91,11 @@ fn what_a_script_applies_beside_a_kustomization_is_not_missed() {
     let one = format!("{}---\n{BUDGET_OF_WEB}  minAvailable: 1\n", WEB.replace("  replicas: 3\n", ""));
     let budget = format!("{BUDGET_OF_WEB}  maxUnavailable: 1\n");
     for (rule, built, more) in [("pdb-blocks-eviction", &*one, SCALER), ("missing-pdb", WEB, &budget)] {
-        for (script, is_missed) in [("kubectl apply -f apps/web/more.yaml\n", false), ("", true)] {
+        for (script, is_missed) in [
+            ("kubectl apply -f apps/web/more.yaml", false),
+            ("kubectl -n till apply -f apps/web/more.yaml", true),
+            ("kubectl delete -f apps/web/more.yaml", true),
+        ] {
             let script = format!("kubectl apply -k apps/web\n{script}");
             let app = [("apps/web/all.yaml", built), ("apps/web/kustomization.yaml", IN_SHOP)];
             let files = [app, [("apps/web/more.yaml", more), ("deploy.sh", &script)]].concat();
@@ -152,6 +156,11 @@ fn what_another_application_sends_to_the_same_place_is_not_missed() {
     }
     let said = said_when_sent("missing-pdb", [WEB, &format!("{BUDGET_OF_WEB}  maxUnavailable: 1\n")], &orders(SHOP));
     assert!(said.iter().all(|it| *it == 0), "{said:?}");
+    let copied =
+        format!("{}---\n{}", WEB.replace("web", "web-cart"), SCALER.replace("{name: web}", "{name: web-cart}"));
+    let said = said_when_sent("autoscaler-target-missing", [WEB, &copied], &orders(SHOP));
+    // Plain files find one another.
+    assert!(said.iter().skip(1).all(|it| *it == 1), "{said:?}");
 }
 
 #[test]

@@ -15,7 +15,8 @@ impl<'s> Paths<'s> {
         let mut paths = HashMap::default();
         for (name, value) in lines.filter_map(assignment) {
             let path = Some(value.trim_matches([' ', '"', '\''])).filter(is_path);
-            paths.entry(name).and_modify(|known| *known = None).or_insert(path);
+            let known = paths.entry(name).or_insert(path);
+            *known = path.filter(|_| *known == path);
         }
         Self(paths)
     }
@@ -41,7 +42,9 @@ fn assignment(line: &str) -> Option<(&str, &str)> {
     let (name, rest) = line.split_at_checked(line.find(|it: char| !it.is_alphanumeric() && it != '_')?)?;
     let in_yaml = || rest.strip_prefix(": ").filter(|_| !name.contains(char::is_lowercase));
     let value = rest.trim_start_matches([' ', ':', '?', '+']).strip_prefix('=').or_else(in_yaml)?;
-    (!name.is_empty()).then_some((name, value))
+    // Whoever calls `make` names other values.
+    let is_default = rest.trim_start().starts_with('?') && value.trim_end().ends_with("ml");
+    (!name.is_empty() && !is_default).then_some((name, value))
 }
 
 #[cfg(test)]
@@ -62,6 +65,7 @@ mod tests {
         for (script, word) in [
             ("CHART := charts/web\n", "$(CHART)"),
             ("CHART ?= charts/web\n", "${CHART}"),
+            ("CHART=charts/web\nCHART: charts/web\n", "$CHART"),
             ("env:\n  CHART: 'charts/web'\n", "${{ env.CHART }}"),
         ] {
             assert_eq!(super::Paths::of(script).fill_in(word), "charts/web", "{script}");

@@ -167,7 +167,7 @@ pub fn is_dockerfile(path: &str) -> bool {
 }
 
 /// Endings and folders of Dockerfiles that only say that these are for users.
-const FOR_USERS: &[&str] = &["deploy", "k8s", "kubernetes", "prod", "production", "release"];
+const FOR_USERS: &[&str] = &["prod", "production", "release"];
 
 /// Whether a word is one of them.
 pub(super) fn is_ending_for_users(word: &str) -> bool {

@@ -86,7 +86,7 @@ impl Cluster<'_> {
         let Some((repository, path)) = self.recipe_path(container) else { return Vec::new() };
         let recipe = self.read(&repository, &path).and_then(|text| hook::dockerfile(&text));
         let variables = recipe.into_iter().flat_map(|it| it.variables);
-        let variables = variables.filter(|(name, _)| container.env.iter().all(|it| it.name != *name));
+        let variables = variables.filter(|(name, _)| container.takes_default(name));
         let builds = repository.files.iter().filter(|it| is_java_build(it)).map(|it| folder_of(it));
         let build = builds.filter(|it| Path::new(&path).starts_with(it)).max_by_key(|it| it.len());
         let files = ["properties", "yaml", "yml"].into_iter().filter_map(|ending| {
@@ -231,6 +231,13 @@ impl Cluster<'_> {
     }
 }
 
+impl ContainerRef<'_> {
+    /// Whether it certainly leaves a variable as its image has it.
+    pub(super) fn takes_default(&self, variable: &str) -> bool {
+        self.config_env.is_empty() && self.env.iter().all(|it| it.name != variable)
+    }
+}
+
 /// The images that a project may have built itself.
 pub(crate) struct OwnImages {
     /// The names of all of them.
@@ -271,6 +278,7 @@ fn title<'r>(path: &'r str, repository: &'r Repository) -> Option<&'r str> {
     let folders = folder_of(path);
     let is_other = |folder: &str| Purpose::of_folder(folder) != Purpose::Use || VENDORED.contains(&folder);
     let ending = ending_of_recipe(path).filter(|it| !OTHER_ENDS.contains(it) && !folders.split('/').any(is_other))?;
+    let ending = if ending == "k8s" { "" } else { ending };
     let is_name = |it: &&str| !it.is_empty() && !is_ending_for_users(it);
     let folders = folders.rsplit('/').map(|it| it.trim_start_matches('.')).filter(|it| !PLAIN_FOLDERS.contains(it));
     Some([ending].into_iter().chain(folders).find(is_name).unwrap_or(&repository.name))

@@ -49,7 +49,11 @@ impl Cluster<'_> {
     pub(crate) fn has_plug_and_play(&self, container: ContainerRef<'_>) -> bool {
         let Some((repository, recipe)) = self.recipe_path(container) else { return false };
         let found = self.nearest_above(&repository, &recipe, &[".yarnrc.yml"]);
+        let is_old = |it: Package| {
+            it.json.get("packageManager").and_then(Json::as_str).is_some_and(|it| it.starts_with("yarn@1."))
+        };
         found.is_some_and(|(_, texts)| texts.iter().all(|it| !it.contains("node-modules") && !it.contains("pnpm")))
+            && !self.packages_around(&repository, &recipe).any(is_old)
     }
 
     /// Whether a package manager reaches its program for certain: it needs no shell, or `package.json` has such a version or such a script.

@@ -170,6 +170,19 @@ impl Cluster<'_> {
         (entry.pid1 == Pid1::Shell || is_manager).then_some(Started { entry, starter })
     }
 
+    /// Whether the variables of a container, or of its Dockerfile, lead its script to an `exec` that it lacks on another way.
+    fn hands_over_earlier(&self, container: ContainerRef<'_>, entry: &Entrypoint) -> bool {
+        let defaults = LazyCell::new(|| self.own_recipe(container).map_or_default(|(_, recipe)| recipe.variables));
+        let variable = |name: &str| match container.env.iter().rfind(|it| it.name == name) {
+            Some(own) => own.value.clone(),
+            None => Some(defaults.iter().find(|(it, _)| it == name && container.takes_default(name))?.1.clone()),
+        };
+        // That of a Dockerfile has its shell in front.
+        let file = entry.file.as_deref().map(|it| it.strip_prefix("/bin/sh -c ").unwrap_or(it));
+        let mut scripts = container.container.words().flatten().chain(file).filter(|it| it.contains("exec "));
+        entry.shell.is_some() && entry.pid1 != Pid1::Exec && scripts.any(|it| hook::comes_to_exec(it, &variable))
+    }
+
     /// Who is process 1 where a container runs some words. Scripts may run one another.
     pub(super) fn start_of(&self, container: ContainerRef<'_>, words: &[&str], depth: usize) -> Started {
         let files = LazyCell::new(|| self.mounted_files(container));

@@ -9,9 +9,9 @@ use crate::source::Source;
 pub(crate) use files::Purposes;
 use files::parts;
 use names::{
-    APPLICATIONS, ASIDE, BUSINESSES, COPIES, ENVIRONMENTS, GOLDEN, HOME_LABS, IN_APPLICATIONS, INVENTED, LOCAL, NEAR,
-    OF_COURSES, OF_LESSONS, OF_SHOWS, OF_TEACHING, OF_TEST_DATA, OF_TESTS, OF_TRIALS, OF_VARIANTS, PROGRAMS, REFUSED,
-    TAUGHT, TESTED,
+    APPLICATIONS, ASIDE, BUSINESSES, COPIES, ENVIRONMENTS, EXTENTS, GOLDEN, HOME_LABS, IN_APPLICATIONS, INVENTED,
+    LOCAL, OF_COURSES, OF_LESSONS, OF_SHOWS, OF_TEACHING, OF_TEST_DATA, OF_TESTS, OF_TRIALS, OF_VARIANTS, PROGRAMS,
+    REFUSED, TAUGHT, TESTED,
 };
 use stages::is_environment;
 pub(crate) use stages::{are_namesakes, are_other_places, is_for_users, speaks_for};
@@ -65,7 +65,7 @@ impl Purpose {
             return Self::Aside;
         }
         let is_listed = pairs.clone().any(|(above, folder)| is_listed_trial(above, folder)) && !is_for_users(folders);
-        let is_part_of_project = |name: &str| !is_for_users(name) && !name.split('-').any(|it| NEAR.contains(&it));
+        let is_part_of_project = |name: &str| name.rsplit('-').next().is_some_and(|it| EXTENTS.contains(&it));
         let is_local = pairs.any(|(above, folder)| {
             is_own_machine(folder) && (is_one_of(above) || above == "examples")
                 || above == "overlays" && folder.strip_prefix("local-").is_some_and(is_part_of_project)

@@ -79,7 +79,10 @@ impl Call {
     /// Whether it takes what was pushed of the chart in a folder, as far as its name tells.
     fn is_package_of(&self, folder: &str) -> bool {
         let name = folder.rsplit('/').next().unwrap_or(folder);
-        self.chart.strip_prefix("oci://").and_then(|it| it.rsplit_once('/')).is_some_and(|(_, last)| last == name)
+        self.chart
+            .strip_prefix("oci://")
+            .and_then(|it| it.rsplit_once('/'))
+            .is_some_and(|(registry, last)| last == name && !registry.contains("bitnami"))
     }
 
     /// Its files by their paths in the project, if it is for the chart in a folder; `None` for those that lie elsewhere. A

@@ -1,7 +1,7 @@
 //! Whether pods that are built without a budget have one elsewhere, and what stands in the way of a new one.
 
 use super::fellows::Fellows;
-use super::plain::left_out_with;
+use super::plain::Plain;
 use crate::cluster::{Absent, Cluster};
 use crate::finding::Finding;
 use crate::lint::Project;
@@ -16,6 +16,7 @@ impl Project<'_> {
         built: &Cluster<'_>,
         alike: &[&World],
         fellows: &Fellows<'_>,
+        plain: &Plain<'_>,
     ) -> bool {
         let subject = finding.subject;
         let is_beside = |world: &&World| self.is_guarded_beside(world, built, subject, &self.names_of_releases(world));
@@ -24,7 +25,7 @@ impl Project<'_> {
         let selected_too = || alike.iter().find_map(|world| fellows.selected_too(world, built, subject));
         let left_out = || {
             let file =
-                alike.iter().find_map(|world| left_out_with(self, world, built, subject, Absent::Budget).next())?;
+                alike.iter().find_map(|world| plain.left_out_with(world, built, subject, Absent::Budget).next())?;
             Some(self.unapplied(file.id).unwrap_or(("its kustomization", &file.source.path)))
         };
         if let Some((who, path)) = unapplied.first().copied().or_else(left_out) {

@@ -4,23 +4,20 @@ use std::cell::LazyCell;
 
 use foldhash::{HashMap, HashSet};
 
-use super::installs::{Given, changer_of, installers_of, takes_defaults, value_in};
-use super::{Instance, keys};
+use super::installs::{is_installed, takes_defaults};
+use super::{Instance, scripts};
 use crate::cluster::{Cluster, Purpose, Repositories, is_for_users};
 use crate::compose::Rendering;
-use crate::compose::helm::{VARIABLE, counts_pods, is_recipe, values_in};
+use crate::compose::helm::is_recipe;
 use crate::finding::Severity;
+use crate::lint::Project;
 use crate::lint::project::Found;
 use crate::lint::worlds::world::World;
-use crate::lint::{File, Project};
 use crate::report::Root;
-use crate::source::{SourceId, Span, folder_of};
+use crate::source::SourceId;
 
 /// The rule that names a number of pods, and holds with any other.
 const NAMES_REPLICAS: &str = "replicas-fight-autoscaler";
-
-/// What is said of a script that leaves nothing of a finding.
-pub(super) const BY_SCRIPT: &str = "installs it with other values";
 
 /// Makes infos of what is only found with these. Errors stay where somebody may still install it so.
 pub(super) fn settle(found: &mut [Instance], worlds: &[&World], project: &Project<'_>) {
@@ -53,11 +50,7 @@ pub(super) fn settle(found: &mut [Instance], worlds: &[&World], project: &Projec
             let is_open =
                 |it: &&mut Instance| it.severity() > Severity::Info && it.built.roots.iter().all(is_unordered);
             for it in found.iter_mut().filter(is_open) {
-                if it.goes_with_more_pods {
-                    mind_more_pods(it, recipe, repositories, project);
-                } else if it.severity() == Severity::Error {
-                    mind_other_values(it, recipe, repositories, project);
-                }
+                scripts::mind(it, recipe, repositories, project);
             }
         }
         let is_scripted =
@@ -73,8 +66,9 @@ pub(super) fn settle(found: &mut [Instance], worlds: &[&World], project: &Projec
             let theirs = &other.rendering.templates;
             !theirs.contains(recipe) && plain.templates.iter().all(|id| id == recipe || theirs.contains(id))
         };
-        let holders =
-            || worlds.iter().filter(|_| is_own && plain.templates.len() > 1).copied().filter(|it| holds_it(&it));
+        let holders = || worlds.iter().filter(|_| is_own && plain.templates.len() > 1).copied().filter(holds_it);
+        let is_installed_alone =
+            || repositories.zip(file(*recipe)).is_some_and(|(all, it)| is_installed(&it.source, all));
         let has_other_values =
             |it: &&Rendering| it.is_amended || values_of(&it.name).is_some() && !it.orders.is_empty();
         // Nobody gets these as they are rendered here.
@@ -85,7 +79,7 @@ pub(super) fn settle(found: &mut [Instance], worlds: &[&World], project: &Projec
             // Where only its name says that a file is for production, nobody knows which others are installed.
             let is_certain = all.iter().any(|it| is_applied(it) && !it.awaits_values);
             idle.insert(&plain.name, if is_certain { Severity::Error } else { Severity::Warning });
-        } else if holders().any(|it| is_deployed(it, project)) && !*is_scripted {
+        } else if holders().any(|it| is_deployed(it, project)) && !is_installed_alone() {
             idle.insert(&plain.name, Severity::Error);
         } else if plain.awaits_values && all.iter().any(has_other_values) || holders().next().is_some() {
             idle.insert(&plain.name, Severity::Warning);
@@ -108,72 +102,9 @@ pub(super) fn settle(found: &mut [Instance], worlds: &[&World], project: &Projec
 fn is_deployed(world: &World, project: &Project<'_>) -> bool {
     let files = world.rendering.templates.iter().filter_map(|id| project.file(*id));
     let mut recipes = files.filter(|it| is_recipe(it.source.location()));
-    let is_scripted = |(all, _): &(&Repositories, _)| recipes.any(|it| installers_of(&it.source, all).next().is_some());
+    let is_scripted = |(all, _): &(&Repositories, _)| recipes.any(|it| is_installed(&it.source, all));
     Purpose::of(&world.file.source) == Purpose::Use
         && (!world.rendering.applied_by().is_empty() || project.repositories.as_ref().is_some_and(is_scripted))
-}
-
-/// The places of a finding, each with the text of its file.
-fn places<'p>(it: &Instance, project: &'p Project<'_>) -> Vec<(Span, &'p str)> {
-    let (_, finding) = &it.found;
-    let places = std::iter::once(finding.span).chain(finding.related.iter().map(|label| label.span));
-    places.filter_map(|place| Some((place, project.file(place.source)?.whole_text()?))).collect()
-}
-
-/// Minds the scripts for what comes of a chart's number of pods: they may ask for more, or go without the budget.
-fn mind_more_pods(it: &mut Instance, recipe: &File, repositories: &Repositories, project: &Project<'_>) -> Option<()> {
-    let pods = places(it, project).into_iter().find_map(|(place, text)| keys::of_field(text, place, "replicas"))?;
-    let switch = project.file(it.found.1.span.source).and_then(File::whole_text).and_then(keys::of_template);
-    let may_be_several = |pods: String| pods == VARIABLE || pods.parse::<u32>().is_ok_and(|pods| pods > 1);
-    let is_change = |given: Given<'_>| {
-        given(pods).is_some_and(may_be_several) || switch.and_then(given).is_some_and(|it| it == "false")
-    };
-    mind_scripts(it, is_change, recipe, repositories, project)
-}
-
-/// The same for an error that only the chart's own values give, by a number in one of the lines that it shows.
-fn mind_other_values(
-    it: &mut Instance,
-    recipe: &File,
-    repositories: &Repositories,
-    project: &Project<'_>,
-) -> Option<()> {
-    let own = repositories.text_of(&format!("{}/values.yaml", folder_of(recipe.source.location())))?;
-    let lines = places(it, project).into_iter().filter_map(|(place, text)| text.get(place.bytes()));
-    let keys = lines.filter(|it| !it.trim().contains('\n')).flat_map(values_in).filter(|key| !counts_pods(key));
-    let number = |text: String| text.parse::<u32>().ok();
-    let keys = keys.filter_map(|key| key.strip_prefix(".Values."));
-    let defaults: Vec<(&str, u32)> = keys.filter_map(|key| Some((key, number(value_in(&own, key)?)?))).collect();
-    let is_change =
-        |given: Given<'_>| defaults.iter().any(|(key, own)| given(key).is_some_and(|it| number(it) != Some(*own)));
-    let is_of_defaults = it.built.roots.iter().all(|root| values_of(&root.name).is_none());
-    (is_of_defaults && !defaults.is_empty()).then(|| mind_scripts(it, is_change, recipe, repositories, project))?
-}
-
-/// Makes an info of a finding where all scripts that install the chart with the same values change what it comes of. Where
-/// that holds for some values, it is only said of the others.
-fn mind_scripts(
-    it: &mut Instance,
-    is_change: impl Fn(Given<'_>) -> bool,
-    recipe: &File,
-    repositories: &Repositories,
-    project: &Project<'_>,
-) -> Option<()> {
-    let finding = &mut it.found.1;
-    let changer = |root: &Root| {
-        let values: Vec<&str> = values_of(&root.name).into_iter().flat_map(|all| all.split(" and ")).collect();
-        changer_of(&is_change, &values, &recipe.source, repositories, &project.files())
-    };
-    let scripts: Vec<Option<String>> = it.built.roots.iter().map(changer).collect();
-    if scripts.contains(&None) {
-        let mut is_left = scripts.iter().map(Option::is_none);
-        it.built.roots.retain(|_| is_left.next() == Some(true));
-        return None;
-    }
-    let script = scripts.into_iter().next()??;
-    finding.message.push_str(&format!("; `{script}` {BY_SCRIPT}"));
-    finding.severity = Some(Severity::Info);
-    Some(())
 }
 
 /// Whether another number of pods may be the end of a finding.

@@ -46,9 +46,9 @@ pub(super) fn takes_defaults(recipe: &Source, repositories: &Repositories) -> bo
     })
 }
 
-/// Those that install it.
-pub(in crate::lint) fn installers_of(recipe: &Source, repositories: &Repositories) -> impl Iterator<Item = String> {
-    installs(recipe, repositories).into_iter().filter(|it| it.paths.is_some()).map(|it| it.file)
+/// Whether one of them installs it at all.
+pub(super) fn is_installed(recipe: &Source, repositories: &Repositories) -> bool {
+    installs(recipe, repositories).iter().any(|it| it.paths.is_some())
 }
 
 /// A call of Helm that deploys.

@@ -2,8 +2,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::defaults::BY_SCRIPT;
 use super::line::{Line, NAMED, lies_in, renderings};
+use super::scripts::BY_SCRIPT;
 use super::variants::{self, agreed, differs_in_numbers, is_one};
 use crate::cluster::{OTHER_IMAGE, are_namesakes, is_for_users};
 use crate::finding::{Label, Severity};

@@ -6,20 +6,23 @@ use std::sync::OnceLock;
 use foldhash::{HashMap, HashSet};
 
 use super::fellows::assumed_by;
-use crate::cluster::{Absent, Cluster, MOST_BESIDE, Purpose, are_other_places, is_kustomization, is_patch};
+use crate::cluster::{Absent, Cluster, Command, MOST_BESIDE, Purpose, are_other_places, is_kustomization, is_patch};
+use crate::compose::kustomize::join;
 use crate::finding::Subject;
 use crate::lint::project::Found;
 use crate::lint::worlds::world::World;
 use crate::lint::worlds::{Fate, is_below};
 use crate::lint::{File, Project};
 use crate::model::{Body, Object};
-use crate::source::folder_of;
+use crate::source::{SourceId, folder_of};
 
 /// Those files.
 pub(super) struct Plain<'f> {
     project: &'f Project<'f>,
     /// Made when first asked for.
     objects: OnceLock<Objects<'f>>,
+    /// Those that the kustomization of their folder leaves out, each behind that; likewise.
+    left_out: OnceLock<Vec<(SourceId, &'f File)>>,
 }
 
 #[derive(Default)]
@@ -32,15 +35,17 @@ struct Objects<'f> {
 
 impl<'f> Plain<'f> {
     pub(super) fn new(project: &'f Project<'f>) -> Self {
-        Self { project, objects: OnceLock::new() }
+        Self { project, objects: OnceLock::new(), left_out: OnceLock::new() }
     }
 
     /// Whether they have what a finding in a world takes for absent. Their budgets are weighed together with its help.
     pub(super) fn answer(&self, world: &World, built: &Cluster<'_>, (rule, finding): &Found) -> bool {
-        let is_applied = |file: &File| {
-            self.project.repositories.as_ref().is_some_and(|(all, _)| all.is_applied(file.source.location()))
+        let is_applied = |File { source, .. }: &File| {
+            let is_it =
+                |it: &Command| applies(it, source.within_project(), built.namespace_of_subject(finding.subject));
+            self.project.repositories.iter().any(|(all, _)| all.script_where(source.location(), is_it).is_some())
         };
-        let is_added = |absent| left_out_with(self.project, world, built, finding.subject, absent).any(is_applied);
+        let is_added = |absent| self.left_out_with(world, built, finding.subject, absent).any(is_applied);
         if assumed_by(rule).any(is_added) {
             return true;
         }
@@ -52,6 +57,36 @@ impl<'f> Plain<'f> {
             others.any(|(file, it)| {
                 built.is_supplied(finding.subject, absent, it) && is_beside(self.project, file, world)
             }) && !world.workloads().chain([own]).any(|it| self.repeat(world, it))
+        })
+    }
+
+    /// The files that the kustomizations of a world leave out of their folders, and that have what is absent for a subject.
+    pub(super) fn left_out_with(
+        &self,
+        world: &World,
+        built: &Cluster<'_>,
+        subject: Subject,
+        absent: Absent,
+    ) -> impl Iterator<Item = &'f File> {
+        let supplies = move |it: &Object| {
+            it.namespace().zip(built.namespace_of_subject(subject)).is_none_or(|(its, own)| its == own)
+                && built.is_supplied(subject, absent, it)
+                && world.file.objects.iter().all(|own| !own.is_called_as(it))
+        };
+        let own = self.left_out().iter().filter(|(recipe, _)| world.rendering.inputs.contains(recipe));
+        own.take(MOST_BESIDE).map(|(_, file)| *file).filter(move |file| file.objects.iter().any(supplies))
+    }
+
+    fn left_out(&self) -> &[(SourceId, &'f File)] {
+        self.left_out.get_or_init(|| {
+            let recipes = self.project.files().filter(|it| is_kustomization(it.source.location()));
+            let beside =
+                |recipe: &'f File| self.project.files_in(folder_of(recipe.source.location())).map(|it| (recipe.id, it));
+            let is_left_out = |it: &File| matches!(self.project.fate(it.id), Some(Fate::Forgotten | Fate::LeftOut));
+            recipes
+                .flat_map(beside)
+                .filter(|(_, it)| is_left_out(it) && it.objects.iter().any(Object::is_analysed))
+                .collect()
         })
     }
 
@@ -80,23 +115,12 @@ impl<'f> Plain<'f> {
     }
 }
 
-/// The files that the kustomizations of a world leave out of their folders, and that have what is absent for a subject.
-pub(super) fn left_out_with<'p>(
-    project: &'p Project<'_>,
-    world: &'p World,
-    built: &'p Cluster<'_>,
-    subject: Subject,
-    absent: Absent,
-) -> impl Iterator<Item = &'p File> {
-    let parts = world.rendering.inputs.iter().filter_map(|id| project.file(*id)).map(|it| it.source.location());
-    let files = parts.filter(|path| is_kustomization(path)).flat_map(|path| project.files_in(folder_of(path)));
-    let supplies = move |it: &Object| {
-        it.namespace().zip(built.namespace_of_subject(subject)).is_none_or(|(its, own)| its == own)
-            && world.file.objects.iter().all(|own| !own.is_called_as(it))
-            && built.is_supplied(subject, absent, it)
-    };
-    let left_out = files.filter(|it| matches!(project.fate(it.id), Some(Fate::Forgotten | Fate::LeftOut)));
-    left_out.filter(move |file| file.objects.iter().any(supplies))
+/// Whether a command applies a file, and not to another namespace than some.
+fn applies(Command { file, line }: &Command, path: &str, namespace: Option<&str>) -> bool {
+    let words = || line.split([' ', '\t', '=', '"', '\'']).filter(|it| !it.is_empty());
+    let named = words().skip_while(|it| !["-n", "--namespace"].contains(it)).nth(1).filter(|it| !it.contains('$'));
+    let leads_there = |word| ["", folder_of(file)].iter().any(|from| join(from, word).is_some_and(|it| it == path));
+    words().skip_while(|it| *it != "apply").any(leads_there) && named.zip(namespace).is_none_or(|(its, own)| its == own)
 }
 
 /// Whether a file may be applied together with a world. One that lies among its parts, and is not named there, is left out.

@@ -70,7 +70,12 @@ impl<'p> Sent<'p> {
             let mut others = self.that_may_be(absent)?.get(&home)?.iter().take(MOST_BESIDE);
             Some(others.any(|(other, object)| cluster.is_supplied(subject, absent, object) && own.is_beside(other)))
         };
-        !senders.is_empty() && senders.iter().all(|applier| is_there(applier) == Some(true))
+        // What misses the workload that it is called after was copied from another one.
+        let name = subject.object().and_then(|id| cluster.object(id)).map(Object::name);
+        let is_missed =
+            |it: &Object| absent.may_be(it) && Some(it.name()) == name && !cluster.is_supplied(subject, absent, it);
+        let is_slip = || matches!(absent, Absent::Pods | Absent::Target) && file.objects.iter().any(is_missed);
+        !senders.is_empty() && senders.iter().all(|applier| is_there(applier) == Some(true)) && !is_slip()
     }
 
     fn that_may_be(&self, absent: Absent) -> Option<&ByHome<'p>> {

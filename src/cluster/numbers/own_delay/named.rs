@@ -58,7 +58,7 @@ fn is_called_a_delay(name: &str) -> bool {
         "terminationdelay",
     ];
     /// Quarkus has a switch for its own, which is read with it.
-    const OF_OTHERS: &[&str] = &["idle", "instance", "job", "max", "node", "quarkus", "time", "worker"];
+    const OF_OTHERS: &[&str] = &["consumer", "idle", "instance", "job", "max", "node", "quarkus", "time", "worker"];
     let letters = name.to_ascii_lowercase().replace(|it: char| !it.is_ascii_lowercase(), "");
     let has = |words: &[&str]| words.iter().any(|word| letters.contains(word));
     has(DELAYS) && has(&["delay", "fail", "lameduck", "sleep", "wait"]) && !has(OF_OTHERS)

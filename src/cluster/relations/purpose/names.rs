@@ -178,9 +178,8 @@ pub(super) const OF_LESSONS: &[&str] = &[
     "cks",
 ];
 
-/// What is called local in any cluster. Other overlays such as `local-full` are for somebody's own machine.
-pub(super) const NEAR: &[&str] =
-    &["cache", "cluster", "disk", "dns", "path", "pv", "registry", "ssd", "storage", "volume"];
+/// How much of a project an overlay brings to somebody's own machine: `local-full`. `local-dc1` is a place.
+pub(super) const EXTENTS: &[&str] = &["all", "full", "lite", "min", "minimal"];
 
 /// What stands beside `local` in the name of what runs on somebody's own machine: `local-testing`, `dev-local`. What is
 /// called `kubernetes-local` may have its storage there.
