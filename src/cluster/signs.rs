@@ -104,25 +104,21 @@ impl Cluster<'_> {
 /// Source: <https://karpenter.sh/docs/concepts/disruption/#terminationgraceperiod>
 fn have_deadlines(objects: &[Object], text: &str) -> bool {
     objects.iter().filter(|it| it.kind.as_str() == "NodePool").all(|pool| {
-        values_of("terminationGracePeriod", text_of(pool, text))
-            .any(|time| time.starts_with(|it: char| it.is_ascii_digit()))
+        let own = text.get(pool.span.bytes()).unwrap_or("");
+        values_of("terminationGracePeriod", own).any(|time| time.starts_with(|it: char| it.is_ascii_digit()))
     })
 }
 
 /// Whether a policy of Kyverno, Gatekeeper or Kubernetes itself writes a preStop hook into what it admits.
 fn adds_hooks(objects: &[Object], text: &str) -> bool {
     objects.iter().any(|object| {
-        let has = |word| text_of(object, text).contains(word);
+        let has = |word| text.get(object.span.bytes()).is_some_and(|it| it.contains(word));
         let mutates = match object.kind.as_str() {
             "ClusterPolicy" | "Policy" => has("mutate:") || has("\"mutate\""),
             kind => ["Assign", "MutatingAdmissionPolicy", "MutatingPolicy"].contains(&kind),
         };
         mutates && has("preStop")
     })
-}
-
-fn text_of<'t>(object: &Object, file: &'t str) -> &'t str {
-    file.get(object.span.bytes()).unwrap_or("")
 }
 
 /// Whether a text has one of Kubernetes, Calico or Cilium. Their documents are not read.

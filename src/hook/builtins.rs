@@ -201,7 +201,7 @@ fn jump(to: Destination, arguments: &[Value]) -> Effect {
 }
 
 /// `[ … ]` where both sides are known; files and processes are not.
-fn test(arguments: &[Value]) -> Status {
+pub(super) fn test(arguments: &[Value]) -> Status {
     let arguments = match arguments {
         [rest @ .., last] if last.text == "]" => rest,
         all => all,

@@ -1,6 +1,9 @@
 //! Start scripts that go one of several ways by a variable: one image often has several parts to play.
 
+use super::builtins::test;
 use super::describe::words;
+use super::effect::Status;
+use super::machine::Value;
 use super::script::{Command, Expansion, Item, List, Piece, Word};
 use super::shell;
 
@@ -14,6 +17,7 @@ pub(crate) fn comes_to_exec(script: &str, variables: Variables<'_>) -> bool {
         _ => false,
     };
     let list = shell::parse(script).unwrap_or_default();
+    let variables = &|name: &str| variables(name).filter(|_| !script.contains(&format!("{name}=")));
     list.iter().filter_map(|item| way(only_command(item)?, variables)).any(|way| way.iter().any(hands_over))
 }
 
@@ -35,20 +39,28 @@ fn way<'c>(command: &'c Command, variables: Variables<'_>) -> Option<&'c List> {
         }
         Command::Case { value, arms } => {
             let value = text(value, variables)?;
-            let is_it = |pattern: &Word| text(pattern, variables).is_some_and(|it| it == value);
-            arms.iter().find(|(patterns, _)| patterns.iter().any(is_it)).map(|(_, body)| body)
+            for (pattern, body) in arms.iter().flat_map(|(patterns, body)| patterns.iter().map(move |it| (it, body))) {
+                let pattern = text(pattern, variables).filter(|it| it == "*" || !it.contains(['*', '?', '[']))?;
+                if pattern == "*" || pattern == value {
+                    return Some(body);
+                }
+            }
+            None
         }
         _ => None,
     }
 }
 
-/// The answer to `[ one = other ]`.
+/// The answer to a `[ … ]`.
 fn holds(condition: &[Item], variables: Variables<'_>) -> Option<bool> {
     let [item] = condition else { return None };
     let Command::Simple(simple) = only_command(item)? else { return None };
-    let words: Vec<String> = simple.words.iter().map(|word| text(word, variables)).collect::<Option<_>>()?;
-    match words.iter().map(String::as_str).collect::<Vec<_>>()[..] {
-        ["[", one, sign @ ("=" | "==" | "!="), other, "]"] => Some((one == other) != (sign == "!=")),
+    let words: Vec<Value> =
+        simple.words.iter().map(|it| text(it, variables).map(Value::known)).collect::<Option<_>>()?;
+    let (_, arguments) = words.split_first().filter(|(name, _)| name.text == "[" || name.text == "test")?;
+    match test(arguments) {
+        Status::Success => Some(true),
+        Status::Failure => Some(false),
         _ => None,
     }
 }
@@ -74,6 +86,9 @@ mod tests {
             ("case $ROLE in\nweb) gunicorn;;\nmail|jobs) exec celery;;\nesac", true),
             ("case $ROLE in\njobs) celery;;\nweb) exec gunicorn;;\nesac", false),
             ("if [ $ROLE = jobs ]; then celery; else exec gunicorn; fi", false),
+            ("case $ROLE in\nweb) gunicorn;;\n*) exec celery;;\nesac", true),
+            ("case $ROLE in\njob*) celery;;\njobs) exec celery;;\nesac", false),
+            ("ROLE=web; if [ $ROLE = jobs ]; then exec celery; fi; gunicorn", false),
             ("if [ $PART = jobs ]; then celery; else exec gunicorn; fi", false),
             ("if [ $ROLE = jobs ]; then bundle exec sidekiq; fi", false),
             ("if [ $ROLE = jobs ]; then exec cron -f & exec >log; fi; celery", false),

@@ -38,7 +38,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
                     &[("maxUnavailable", allowed)],
                 ))
                 .about(workload.subject());
-            let rounds = rollout.replicas / (allowed + rollout.surge).max(1);
+            let rounds = (rollout.replicas - 1) / (allowed + rollout.surge).max(1) + 1;
             let finding = if rounds < MANY_ROUNDS {
                 finding
             } else {

@@ -94,7 +94,7 @@ fn what_a_script_applies_beside_a_kustomization_is_not_missed() {
         for (script, is_missed) in [
             ("kubectl apply -f apps/web/more.yaml", false),
             ("kubectl -n till apply -f apps/web/more.yaml", true),
-            ("kubectl delete -f apps/web/more.yaml", true),
+            ("kubectl apply -k apps/web && kubectl delete -f apps/web/more.yaml", true),
         ] {
             let script = format!("kubectl apply -k apps/web\n{script}");
             let app = [("apps/web/all.yaml", built), ("apps/web/kustomization.yaml", IN_SHOP)];

@@ -14,7 +14,7 @@ impl<'s> Paths<'s> {
         let is_path = |it: &&str| it.len() <= LONGEST && it.contains('/') && !it.contains([' ', '(', ':', '`']);
         let mut paths = HashMap::default();
         for (name, value) in lines.filter_map(assignment) {
-            let path = Some(value.trim_matches([' ', '"', '\''])).filter(is_path);
+            let path = Some(value).filter(is_path);
             let known = paths.entry(name).or_insert(path);
             *known = path.filter(|_| *known == path);
         }
@@ -37,14 +37,18 @@ impl<'s> Paths<'s> {
     }
 }
 
-/// The name and the value in a line of a shell, of `make`, or of a pipeline's `env`.
+/// The name and the value in a line of a shell, of `make`, or of a pipeline's `env`; no value where it is open.
 fn assignment(line: &str) -> Option<(&str, &str)> {
     let (name, rest) = line.split_at_checked(line.find(|it: char| !it.is_alphanumeric() && it != '_')?)?;
     let in_yaml = || rest.strip_prefix(": ").filter(|_| !name.contains(char::is_lowercase));
     let value = rest.trim_start_matches([' ', ':', '?', '+']).strip_prefix('=').or_else(in_yaml)?;
-    // Whoever calls `make` names other values.
-    let is_default = rest.trim_start().starts_with('?') && value.trim_end().ends_with("ml");
-    (!name.is_empty() && !is_default).then_some((name, value))
+    let value = value.trim_matches([' ', '"', '\'']);
+    let is_open = match rest.trim_start().chars().next() {
+        // Whoever calls `make` names other values.
+        Some('?') => [".yaml", ".yml"].iter().any(|end| value.ends_with(end)),
+        sign => sign == Some('+'),
+    };
+    (!name.is_empty()).then_some((name, if is_open { "" } else { value }))
 }
 
 #[cfg(test)]

@@ -277,7 +277,9 @@ pub(super) fn is_only_recipe_in(repository: &Repository, folder: &str) -> bool {
 fn title<'r>(path: &'r str, repository: &'r Repository) -> Option<&'r str> {
     let folders = folder_of(path);
     let is_other = |folder: &str| Purpose::of_folder(folder) != Purpose::Use || VENDORED.contains(&folder);
-    let ending = ending_of_recipe(path).filter(|it| !OTHER_ENDS.contains(it) && !folders.split('/').any(is_other))?;
+    let has_other_end =
+        |it: &str| it.to_ascii_lowercase().rsplit(['-', '_']).next().is_some_and(|it| OTHER_ENDS.contains(&it));
+    let ending = ending_of_recipe(path).filter(|it| !has_other_end(it) && !folders.split('/').any(is_other))?;
     let ending = if ending == "k8s" { "" } else { ending };
     let is_name = |it: &&str| !it.is_empty() && !is_ending_for_users(it);
     let folders = folders.rsplit('/').map(|it| it.trim_start_matches('.')).filter(|it| !PLAIN_FOLDERS.contains(it));
@@ -351,6 +353,7 @@ mod tests {
             (".deploy/prod.dockerfile", Some("tide")),
             ("Dockerfile_web", Some("web")),
             ("dockerfile.go", None),
+            ("Dockerfile-web-Dev", None),
             ("Dockerfile.dev", None),
             ("tests/Dockerfile", None),
             ("vendor/app/Dockerfile", None),

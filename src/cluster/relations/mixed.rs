@@ -1,6 +1,7 @@
 //! Services that select pods which have nothing to do with one another.
 
 use super::exposure::{declares, probes};
+use super::release::last_part;
 use crate::cluster::platform::image::is_sidecar;
 use crate::cluster::platform::workers::{is_called_a_worker, only_fetches};
 use crate::cluster::{Cluster, ContainerRef, Of, WorkloadRef};
@@ -297,8 +298,7 @@ impl Cluster<'_> {
                     || it.id != rightful.id && self.containers(it).all(only_fetches)
             };
             // A canary, or the next release, has another value and is to answer, too.
-            let is_of_release =
-                matches!(label.key.rsplit('/').next(), Some("color" | "colour" | "slot" | "track" | "version"));
+            let is_of_release = ["color", "colour", "slot", "track", "version"].contains(&&*last_part(&label.key));
             let parts = !is_of_release
                 && !has(stranger.workload)
                 && workloads.all(|workload| has(workload) || may_go(workload))

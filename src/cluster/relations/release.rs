@@ -351,7 +351,7 @@ pub(in crate::cluster) fn lasting_labels(labels: &Labels) -> Labels {
     rest
 }
 
-/// Whether none of them does.
+/// Whether no label changes with a release.
 pub(in crate::cluster) fn all_last(labels: &Labels) -> bool {
     lasting_labels(labels).entries.len() == labels.entries.len()
 }
@@ -364,7 +364,7 @@ enum Pace {
 }
 
 /// The last part of a label's key, in the spelling with dashes.
-fn last_part(key: &str) -> String {
+pub(super) fn last_part(key: &str) -> String {
     key.rsplit('/').next().unwrap_or(key).to_lowercase().replace(['_', '.'], "-")
 }
 

@@ -76,7 +76,8 @@ impl Call {
         self.chart.ends_with(VARIABLE) || self.chart.trim_end_matches('/') == "."
     }
 
-    /// Whether it takes what was pushed of the chart in a folder, as far as its name tells.
+    /// Whether it takes what was pushed of the chart in a folder, as far as its name tells. Bitnami has one
+    /// of most names.
     fn is_package_of(&self, folder: &str) -> bool {
         let name = folder.rsplit('/').next().unwrap_or(folder);
         self.chart
@@ -88,6 +89,7 @@ impl Call {
     /// Its files by their paths in the project, if it is for the chart in a folder; `None` for those that lie elsewhere. A
     /// script runs at the top, in its own folder, or above a checkout that has a name of its own.
     pub(crate) fn files_for(&self, chart: &str, folder_of_script: &str) -> Option<Vec<Option<String>>> {
+        // Nothing tells where such a script runs: most do at the top.
         if self.is_package_of(chart) {
             return Some(
                 self.files.iter().map(|path| join("", path).filter(|_| !path.starts_with(VARIABLE))).collect(),

@@ -1,5 +1,4 @@
-//! Files that are applied as they are written, beside kustomizations: the autoscaler or the pods that one of these lacks may
-//! be there.
+//! Files that are applied as they are written, beside kustomizations: what one of these lacks may be there.
 
 use std::sync::OnceLock;
 
@@ -38,7 +37,8 @@ impl<'f> Plain<'f> {
         Self { project, objects: OnceLock::new(), left_out: OnceLock::new() }
     }
 
-    /// Whether they have what a finding in a world takes for absent. Their budgets are weighed together with its help.
+    /// Whether they have what a finding in a world takes for absent. Budgets that no script applies with it
+    /// are weighed together with its help.
     pub(super) fn answer(&self, world: &World, built: &Cluster<'_>, (rule, finding): &Found) -> bool {
         let is_applied = |File { source, .. }: &File| {
             let is_it =
@@ -117,10 +117,13 @@ impl<'f> Plain<'f> {
 
 /// Whether a command applies a file, and not to another namespace than some.
 fn applies(Command { file, line }: &Command, path: &str, namespace: Option<&str>) -> bool {
-    let words = || line.split([' ', '\t', '=', '"', '\'']).filter(|it| !it.is_empty());
-    let named = words().skip_while(|it| !["-n", "--namespace"].contains(it)).nth(1).filter(|it| !it.contains('$'));
     let leads_there = |word| ["", folder_of(file)].iter().any(|from| join(from, word).is_some_and(|it| it == path));
-    words().skip_while(|it| *it != "apply").any(leads_there) && named.zip(namespace).is_none_or(|(its, own)| its == own)
+    line.split([';', '|', '&']).filter(|it| !it.contains("--dry-run")).any(|command| {
+        let words = || command.split([' ', '\t', '=', '"', '\'']).filter(|it| !it.is_empty());
+        let named = words().skip_while(|it| !["-n", "--namespace"].contains(it)).nth(1).filter(|it| !it.contains('$'));
+        words().skip_while(|it| *it != "apply").any(leads_there)
+            && named.zip(namespace).is_none_or(|(its, own)| its == own)
+    })
 }
 
 /// Whether a file may be applied together with a world. One that lies among its parts, and is not named there, is left out.
