@@ -81,12 +81,7 @@ impl Machine<'_, '_> {
         let mut status = Status::Failure;
         for pattern in patterns {
             let pattern = self.joined(pattern);
-            let matches = match (value.get(), pattern.get()) {
-                (_, Some("*")) => Status::Success,
-                (Some(value), Some(pattern)) if !pattern.contains(['*', '?', '[']) => Status::of(value == pattern),
-                _ => Status::Unknown,
-            };
-            status = match (status, matches) {
+            status = match (status, fits(value.get(), pattern.get())) {
                 (Status::Success, _) | (_, Status::Success) => Status::Success,
                 (Status::Failure, other) => other,
                 _ => Status::Unknown,
@@ -225,4 +220,13 @@ enum Count {
     Once,
     Perhaps,
     Any,
+}
+
+/// Whether a pattern of `case` takes a value, as far as both are known.
+pub(super) fn fits(value: Option<&str>, pattern: Option<&str>) -> Status {
+    match (value, pattern) {
+        (_, Some("*")) => Status::Success,
+        (Some(value), Some(pattern)) if !pattern.contains(['*', '?', '[']) => Status::of(value == pattern),
+        _ => Status::Unknown,
+    }
 }

@@ -3,6 +3,7 @@
 use super::builtins::test;
 use super::describe::words;
 use super::effect::Status;
+use super::flow::fits;
 use super::machine::Value;
 use super::script::{Command, Expansion, Item, List, Piece, Word};
 use super::shell;
@@ -40,8 +41,7 @@ fn way<'c>(command: &'c Command, variables: Variables<'_>) -> Option<&'c List> {
         Command::Case { value, arms } => {
             let value = text(value, variables)?;
             for (pattern, body) in arms.iter().flat_map(|(patterns, body)| patterns.iter().map(move |it| (it, body))) {
-                let pattern = text(pattern, variables).filter(|it| it == "*" || !it.contains(['*', '?', '[']))?;
-                if pattern == "*" || pattern == value {
+                if answer(fits(Some(&value), text(pattern, variables).as_deref()))? {
                     return Some(body);
                 }
             }
@@ -58,7 +58,11 @@ fn holds(condition: &[Item], variables: Variables<'_>) -> Option<bool> {
     let words: Vec<Value> =
         simple.words.iter().map(|it| text(it, variables).map(Value::known)).collect::<Option<_>>()?;
     let (_, arguments) = words.split_first().filter(|(name, _)| name.text == "[" || name.text == "test")?;
-    match test(arguments) {
+    answer(test(arguments))
+}
+
+fn answer(status: Status) -> Option<bool> {
+    match status {
         Status::Success => Some(true),
         Status::Failure => Some(false),
         _ => None,

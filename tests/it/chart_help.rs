@@ -617,8 +617,7 @@ fn the_default_of_one_pod_is_for_nobody_where_each_script_asks_for_more() {
         ("helm upgrade web charts/web --set replicas=3\nhelm install trial charts/web\n", "error"),
     ] {
         write("deploy.sh", script);
-        let report = report(chart.path(), &["--isolated", "--select", "pdb-blocks-eviction"]);
-        assert_eq!(report["diagnostics"][0]["severity"], severity, "{script}");
+        assert_eq!(severities(&chart, "pdb-blocks-eviction")[0], severity, "{script}");
     }
 }
 
@@ -667,8 +666,7 @@ fn a_script_may_switch_the_budget_off_by_each_of_its_files() {
         ("-f shops/till.yaml\nhelm install $NAME $CHART", "error"),
     ] {
         write("deploy.sh", &format!("helm upgrade web ./charts/web {values}\n"));
-        let report = report(chart.path(), &["--isolated", "--select", "pdb-blocks-eviction"]);
-        assert_eq!(report["diagnostics"][0]["severity"], severity, "{values}");
+        assert_eq!(severities(&chart, "pdb-blocks-eviction")[0], severity, "{values}");
     }
 }
 
@@ -689,8 +687,7 @@ fn an_error_of_a_default_is_for_nobody_where_each_script_has_another_number() {
         ("-f live.yaml\nhelm install trial ./web", "error"),
     ] {
         write("deploy.sh", &format!("helm upgrade web ./web {values}\n"));
-        let report = report(chart.path(), &["--isolated", "--select", "prestop-exceeds-grace-period"]);
-        assert_eq!(report["diagnostics"][0]["severity"], severity, "{values}");
+        assert_eq!(severities(&chart, "prestop-exceeds-grace-period")[0], severity, "{values}");
     }
 }
 

@@ -49,9 +49,8 @@ impl Cluster<'_> {
     pub(crate) fn has_plug_and_play(&self, container: ContainerRef<'_>) -> bool {
         let Some((repository, recipe)) = self.recipe_path(container) else { return false };
         let found = self.nearest_above(&repository, &recipe, &[".yarnrc.yml"]);
-        let is_old = |it: Package| {
-            it.json.get("packageManager").and_then(Json::as_str).is_some_and(|it| it.starts_with("yarn@1."))
-        };
+        let is_old =
+            |it: Package| it.manager().is_some_and(|(name, number)| name == "yarn" && number.starts_with("1."));
         found.is_some_and(|(_, texts)| texts.iter().all(|it| !it.contains("node-modules") && !it.contains("pnpm")))
             && !self.packages_around(&repository, &recipe).any(is_old)
     }
@@ -63,12 +62,12 @@ impl Cluster<'_> {
         }
         let Some((repository, recipe)) = self.recipe_path(container) else { return false };
         let packages: Vec<Package> = self.packages_around(&repository, &recipe).collect();
-        let is_new = packages.iter().any(|Package { json, has_yarn_path }| {
-            match json.get("packageManager").and_then(Json::as_str).and_then(|it| it.split_once('@')) {
-                Some((name @ "pnpm", number)) => name == manager && version(number) >= version("11.29"),
-                Some((name @ "yarn", number)) => name == manager && version(number) >= version("4") && !has_yarn_path,
-                _ => false,
+        let is_new = packages.iter().any(|package| match package.manager() {
+            Some((name @ "pnpm", number)) => name == manager && version(number) >= version("11.29"),
+            Some((name @ "yarn", number)) => {
+                name == manager && version(number) >= version("4") && !package.has_yarn_path
             }
+            _ => false,
         });
         let script = || {
             let name = arguments.iter().find(|it| !["--silent", "-s", "run", "run-script"].contains(&it.as_str()))?;
@@ -123,6 +122,13 @@ struct Package {
     json: Json,
     /// Whether Yarn hands over to a copy of itself there, which hears nothing.
     has_yarn_path: bool,
+}
+
+impl Package {
+    /// The name and the version in its `packageManager`.
+    fn manager(&self) -> Option<(&str, &str)> {
+        self.json.get("packageManager")?.as_str()?.split_once('@')
+    }
 }
 
 /// Whether a package manager is told to do something that ends by itself: `npm ci`, `yarn run build`, `npx next build`.

@@ -6,7 +6,7 @@ use foldhash::{HashMap, HashSet};
 
 use super::installs::{is_installed, takes_defaults};
 use super::{Instance, scripts};
-use crate::cluster::{Cluster, Purpose, Repositories, is_for_users};
+use crate::cluster::{Cluster, Purpose, is_for_users};
 use crate::compose::Rendering;
 use crate::compose::helm::is_recipe;
 use crate::finding::Severity;
@@ -67,8 +67,6 @@ pub(super) fn settle(found: &mut [Instance], worlds: &[&World], project: &Projec
             !theirs.contains(recipe) && plain.templates.iter().all(|id| id == recipe || theirs.contains(id))
         };
         let holders = || worlds.iter().filter(|_| is_own && plain.templates.len() > 1).copied().filter(holds_it);
-        let is_installed_alone =
-            || repositories.zip(file(*recipe)).is_some_and(|(all, it)| is_installed(&it.source, all));
         let has_other_values =
             |it: &&Rendering| it.is_amended || values_of(&it.name).is_some() && !it.orders.is_empty();
         // Nobody gets these as they are rendered here.
@@ -79,7 +77,7 @@ pub(super) fn settle(found: &mut [Instance], worlds: &[&World], project: &Projec
             // Where only its name says that a file is for production, nobody knows which others are installed.
             let is_certain = all.iter().any(|it| is_applied(it) && !it.awaits_values);
             idle.insert(&plain.name, if is_certain { Severity::Error } else { Severity::Warning });
-        } else if holders().any(|it| is_deployed(it, project)) && !is_installed_alone() {
+        } else if holders().any(|it| is_deployed(it, project)) && !has_installer(*recipe, project) {
             idle.insert(&plain.name, Severity::Error);
         } else if plain.awaits_values && all.iter().any(has_other_values) || holders().next().is_some() {
             idle.insert(&plain.name, Severity::Warning);
@@ -100,11 +98,15 @@ pub(super) fn settle(found: &mut [Instance], worlds: &[&World], project: &Projec
 
 /// Whether an order or a script installs a chart that is for more than trials.
 fn is_deployed(world: &World, project: &Project<'_>) -> bool {
-    let files = world.rendering.templates.iter().filter_map(|id| project.file(*id));
-    let mut recipes = files.filter(|it| is_recipe(it.source.location()));
-    let is_scripted = |(all, _): &(&Repositories, _)| recipes.any(|it| is_installed(&it.source, all));
+    let rendering = &world.rendering;
     Purpose::of(&world.file.source) == Purpose::Use
-        && (!world.rendering.applied_by().is_empty() || project.repositories.as_ref().is_some_and(is_scripted))
+        && (!rendering.applied_by().is_empty() || rendering.templates.iter().any(|id| has_installer(*id, project)))
+}
+
+/// Whether a file is the `Chart.yaml` of a chart that a script installs.
+fn has_installer(file: SourceId, project: &Project<'_>) -> bool {
+    let recipe = project.file(file).filter(|it| is_recipe(it.source.location()));
+    recipe.zip(project.repositories.as_ref()).is_some_and(|(it, (all, _))| is_installed(&it.source, all))
 }
 
 /// Whether another number of pods may be the end of a finding.
