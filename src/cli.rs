@@ -18,6 +18,7 @@ mod generate;
 mod git;
 mod helm;
 mod history;
+mod installers;
 mod news;
 mod origins;
 mod output;

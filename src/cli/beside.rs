@@ -11,7 +11,7 @@ use foldhash::HashMap;
 use super::called;
 use super::origins::CHART;
 use super::paths::{context_of, name_of, slashes};
-use super::{programs, retired, versions};
+use super::{installers, programs, retired, versions};
 use crate::cluster::{Repositories, Repository, TooOld, is_dockerfile, is_java_build, is_script, too_old};
 
 /// Longer files are no recipes, and no scripts that somebody understands.
@@ -26,7 +26,7 @@ pub(super) fn is_for_images(name: &str) -> bool {
 pub(super) fn repositories(mut files: Vec<PathBuf>) -> Repositories {
     let tells_version = |file: &&PathBuf| file.ends_with(CHART) || versions::may_make_cluster(&name_of(file));
     let makers = files.iter().filter(tells_version).cloned().collect();
-    files.retain(|file| is_for_images(&name_of(file)));
+    let of_tools: Vec<PathBuf> = files.extract_if(.., |file| !is_for_images(&name_of(file))).collect();
     let build_images = files.iter().any(|file| is_dockerfile(&slashes(file)));
     let all: OnceLock<BTreeMap<PathBuf, Arc<Repository>>> = OnceLock::new();
     let top_above = once_a_path(context_of);
@@ -38,7 +38,10 @@ pub(super) fn repositories(mut files: Vec<PathBuf>) -> Repositories {
         let all = all.get_or_init(|| sort(&files, &top_of));
         all.get(&top_of(Path::new(location))?).cloned()
     };
-    let repositories = Repositories::new(build_images, near, |path| read(Path::new(path)));
+    let mut repositories = Repositories::new(build_images, near, |path| read(Path::new(path)));
+    let installers_in = once_a_path(move |top| installers::in_repository(top, &of_tools));
+    let installers_above = once_a_path(move |folder| context_of(folder).map_or_default(|top| installers_in(&top)));
+    repositories.installers = Box::new(move |manifest| Path::new(manifest).parent().map_or_default(&installers_above));
     // Several containers may run what is in one folder.
     let listens = once_a_key(|(folder, interpreter): &(PathBuf, _)| programs::handles_stop(folder, *interpreter));
     let finds = once_a_key(|(folder, word): &(PathBuf, &str)| programs::has_line(folder, word));

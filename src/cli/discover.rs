@@ -45,7 +45,7 @@ pub(super) struct Found {
     pub(super) tracked: Vec<Tracked>,
     /// What renderings are made from, of what was found: charts and kustomizations.
     pub(super) recipes: Vec<PathBuf>,
-    /// Dockerfiles, scripts and files of Terraform.
+    /// Dockerfiles, scripts, and the files of Terraform and of other tools that install charts.
     pub(super) beside: Vec<PathBuf>,
     /// Configuration files in these folders that hold for something to read.
     pub(super) configurations: Vec<PathBuf>,

@@ -44,6 +44,8 @@ pub use self::patched::{Patch, patched_releases, patches_in};
 pub use absent::{leans_on, only_has_extras, only_has_secrets};
 pub use alike::alike;
 pub use appsets::Repository;
+#[cfg(feature = "cli")]
+pub(crate) use call::without_variables;
 pub(crate) use call::{Call, VARIABLE};
 pub use compare::{Difference, Identity, differences};
 pub use expression::values_in;

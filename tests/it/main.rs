@@ -7,6 +7,7 @@ mod baseline;
 mod beside;
 mod chart_changes;
 mod chart_help;
+mod chart_installers;
 mod chart_lines;
 mod chart_registries;
 mod chart_releases;

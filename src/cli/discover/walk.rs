@@ -6,6 +6,7 @@ use ignore::{DirEntry, WalkBuilder, WalkState};
 
 use super::{is_named_like_a_manifest, name};
 use crate::cli::beside::is_for_images;
+use crate::cli::installers::may_install;
 use crate::cli::origins::CHART;
 use crate::cli::paths::OF_TEMPLATES;
 use crate::cli::versions::may_make_cluster;
@@ -21,7 +22,7 @@ pub(super) enum Seen<'w> {
     File(PathBuf),
     /// What may be a manifest once it is filled in.
     Template(PathBuf),
-    /// What images and clusters are made with.
+    /// What images, clusters and releases are made with.
     Beside(PathBuf),
     /// What could not be looked at.
     Unreadable(ignore::Error),
@@ -80,7 +81,7 @@ fn see_entry(entry: DirEntry, counts: &dyn Fn(&Path) -> bool, see: &mut impl FnM
     } else if !counts(entry.path()) {
         // Nobody asked for it.
     } else if kind.is_file() {
-        if may_make_cluster(name(entry.path())) || name(entry.path()) == CHART {
+        if may_make_cluster(name(entry.path())) || name(entry.path()) == CHART || may_install(entry.path()) {
             see(Seen::Beside(entry.path().to_owned()));
         }
         see(Seen::File(entry.into_path()));

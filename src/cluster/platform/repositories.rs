@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use super::deaf::Interpreter;
+use crate::compose::helm::Call;
 use crate::source::Source;
 
 /// The files of a repository that are made for images: Dockerfiles, scripts, and the builds of Java.
@@ -23,6 +24,7 @@ type Teller = dyn Fn(&str) -> Option<String> + Send + Sync;
 /// The same for a workload of a name in that file.
 type Stopper = dyn Fn(&str, &str) -> Option<String> + Send + Sync;
 type Commands = dyn Fn(&str) -> Vec<Arc<[Command]>> + Send + Sync;
+type Installers = dyn Fn(&str) -> Arc<[Installer]> + Send + Sync;
 type Holds = dyn Fn(&str) -> bool + Send + Sync;
 type Ages = dyn Fn(&str) -> Option<TooOld> + Send + Sync;
 type Finds = dyn Fn(&str, &'static str) -> bool + Send + Sync;
@@ -45,6 +47,13 @@ pub struct Command {
     pub line: String,
 }
 
+/// A release that Terraform, Skaffold, Ansible or a step of a pipeline is told to install.
+pub(crate) struct Installer {
+    /// The path of the file that says so, in the repository.
+    pub(crate) file: String,
+    pub(crate) call: Call,
+}
+
 /// Knows the repositories that manifests are in.
 pub struct Repositories {
     /// Whether any of them has a Dockerfile.
@@ -55,6 +64,7 @@ pub struct Repositories {
     player: Box<Teller>,
     stopper: Box<Stopper>,
     commands: Box<Commands>,
+    pub(crate) installers: Box<Installers>,
     applied: Box<Holds>,
     pub(super) listens: Box<Listens>,
     pub(super) finds: Box<Finds>,
@@ -79,6 +89,7 @@ impl Repositories {
             player: Box::new(|_| None),
             stopper: Box::new(|_, _| None),
             commands: Box::new(|_| Vec::new()),
+            installers: Box::new(|_| Arc::default()),
             applied: Box::new(|_| false),
             listens: Box::new(|_, _| None),
             finds: Box::new(|_, _| false),

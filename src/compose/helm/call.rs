@@ -17,7 +17,7 @@ const WITH_WORD: &[&str] = &[
 ];
 
 /// One such call.
-#[derive(Default)]
+#[derive(Clone, Default)]
 pub(crate) struct Call {
     /// The path of the chart, or its name in a registry.
     pub(crate) chart: String,
@@ -27,6 +27,8 @@ pub(crate) struct Call {
     pub(crate) sets: Vec<String>,
     /// Whether a cluster gets the chart with just these values.
     pub(crate) installs: bool,
+    /// Whether its tool mostly serves developers, so that it only counts for a chart which nothing else installs.
+    pub(crate) may_be_trial: bool,
 }
 
 impl Call {
@@ -67,8 +69,8 @@ impl Call {
 
     /// Whether a script installs something by it, and not only for a test.
     pub(crate) fn deploys_from(&self, script: &str) -> bool {
-        self.installs
-            && !script.split(['/', '-', '_', '.']).any(|word| ["e2e", "kind", "test", "tests"].contains(&word))
+        const TRIALS: &[&str] = &["e2e", "example", "examples", "kind", "molecule", "test", "tests"];
+        self.installs && !script.split(['/', '-', '_', '.']).any(|word| TRIALS.contains(&word))
     }
 
     /// Whether only a variable or the working directory tells which chart it is.
@@ -89,11 +91,10 @@ impl Call {
     /// Its files by their paths in the project, if it is for the chart in a folder; `None` for those that lie elsewhere. A
     /// script runs at the top, in its own folder, or above a checkout that has a name of its own.
     pub(crate) fn files_for(&self, chart: &str, folder_of_script: &str) -> Option<Vec<Option<String>>> {
+        let in_folder = |folder: &str, path: &str| join(folder, path).filter(|_| !path.starts_with(VARIABLE));
         // Nothing tells where such a script runs: most do at the top.
         if self.is_package_of(chart) {
-            return Some(
-                self.files.iter().map(|path| join("", path).filter(|_| !path.starts_with(VARIABLE))).collect(),
-            );
+            return Some(self.files.iter().map(|path| in_folder("", path)).collect());
         }
         let own = join("", &self.chart)?;
         // A loop goes through the charts of a folder, and takes a file of each.
@@ -112,7 +113,7 @@ impl Call {
         });
         let from = ["", folder_of_script].into_iter().find(|from| join(from, &own).as_deref() == Some(chart));
         let in_project = |path: &String| match from {
-            Some(from) => join(from, path).filter(|_| !path.starts_with(VARIABLE)),
+            Some(from) => in_folder(from, path),
             None => Some(join("", path)?.strip_prefix(checkout?)?.to_owned()),
         };
         (from.is_some() || checkout.is_some()).then(|| self.files.iter().map(in_project).collect())
@@ -120,7 +121,7 @@ impl Call {
 }
 
 /// A text with [`VARIABLE`] for each `$NAME`, `${NAME}`, `$(NAME)`, `${{ NAME }}` and Task's `{{.NAME}}`.
-fn without_variables(text: &str) -> String {
+pub(crate) fn without_variables(text: &str) -> String {
     let text = text.replace("${{", "{{").replace("{{", "${{");
     let (mut plain, mut rest) = (String::new(), text.as_str());
     while let Some((before, behind)) = rest.split_once('$') {
@@ -142,7 +143,7 @@ mod tests {
     fn options_and_variables_are_told_from_the_chart() {
         let line = "run: helm upgrade -i -n ${{ env.SPACE }} --wait \"$NAME\" ./web --values=a.yaml -f $(ENV).yaml \
                     --set a=1,b=$TAG && ls -f c.yaml";
-        let [Call { chart, files, sets, installs: true }] = &Call::all_in(line)[..] else { panic!() };
+        let [Call { chart, files, sets, installs: true, .. }] = &Call::all_in(line)[..] else { panic!() };
         assert_eq!([chart, &files.join(" "), &sets.join(" ")], ["./web", "a.yaml $_.yaml", "a=1 b=$_"]);
         let line = "$(HELM) install $FLAGS web charts/web; helm lint web; helm upgrade web . --dry-run";
         let calls: Vec<_> = Call::all_in(line).into_iter().map(|it| (it.chart, it.installs)).collect();

@@ -1,8 +1,8 @@
-//! What the scripts and pipelines of a project give a chart when they call Helm themselves.
+//! What the scripts and pipelines of a project give a chart when they call Helm, by themselves or through a tool.
 
 use std::path::Path;
 
-use crate::cluster::Repositories;
+use crate::cluster::{Installer, Repositories};
 use crate::compose::helm::{Call, VARIABLE, counts_pods, is_recipe};
 use crate::lint::File;
 use crate::source::{Source, SourceId, folder_of, to_u32};
@@ -42,13 +42,13 @@ pub(super) fn changer_of<'f>(
 /// Whether one of them installs the chart of a `Chart.yaml` without a file of values, or a key about its pods or its budget.
 pub(super) fn takes_defaults(recipe: &Source, repositories: &Repositories) -> bool {
     installs(recipe, repositories).iter().any(|Install { call, paths, .. }| {
-        paths.as_ref().is_some_and(Vec::is_empty) && !call.sets.iter().any(|set| counts_pods(set))
+        !call.may_be_trial && paths.as_ref().is_some_and(Vec::is_empty) && !call.sets.iter().any(|set| counts_pods(set))
     })
 }
 
 /// Whether one of them installs it at all.
 pub(super) fn is_installed(recipe: &Source, repositories: &Repositories) -> bool {
-    installs(recipe, repositories).iter().any(|it| it.paths.is_some())
+    installs(recipe, repositories).iter().any(|it| it.paths.is_some() && !it.call.may_be_trial)
 }
 
 /// A call of Helm that deploys.
@@ -62,12 +62,20 @@ struct Install {
 
 /// All that may be for the chart of a `Chart.yaml`.
 fn installs(recipe: &Source, repositories: &Repositories) -> Vec<Install> {
+    let install = |file: &str, call: Call| {
+        let paths = call.files_for(folder_of(recipe.within_project()), folder_of(file));
+        call.deploys_from(file).then(|| Install { file: file.to_owned(), call, paths })
+    };
     let mut all = Vec::new();
     for command in repositories.commands_above(recipe.location()).iter().flat_map(|commands| commands.iter()) {
-        for call in Call::all_in(&command.line).into_iter().filter(|call| call.deploys_from(&command.file)) {
-            let paths = call.files_for(folder_of(recipe.within_project()), folder_of(&command.file));
-            all.push(Install { file: command.file.clone(), call, paths });
-        }
+        all.extend(Call::all_in(&command.line).into_iter().filter_map(|call| install(&command.file, call)));
+    }
+    // A module or a role that takes any chart tells nothing of this one.
+    let installers = (repositories.installers)(recipe.location());
+    let of_tools = installers.iter().filter_map(|Installer { file, call }| install(file, call.clone()));
+    all.extend(of_tools.filter(|it| it.paths.is_some()));
+    if all.iter().any(|it| it.paths.is_some() && !it.call.may_be_trial) {
+        all.retain(|it| !it.call.may_be_trial);
     }
     all
 }
@@ -91,7 +99,8 @@ fn ways<'p, 'f: 'p>(paths: &'p [String], files: &(impl Iterator<Item = &'f File>
 /// What a call with some files gives a key: the last one holds, and `--set` wins over all files.
 fn value_of(key: &str, call: &Call, files: &[String]) -> Option<String> {
     let set = call.sets.iter().rev().find_map(|set| Some(set.strip_prefix(key)?.strip_prefix('=')?.to_owned()));
-    set.or_else(|| files.iter().rev().find_map(|text| value_in(text, key)))
+    let value = set.or_else(|| files.iter().rev().find_map(|text| value_in(text, key)))?;
+    Some(if value.contains(['$', '{']) { VARIABLE.to_owned() } else { value })
 }
 
 /// What a file of values has at a key such as `api.replicas`.

@@ -1,0 +1,88 @@
+//! Charts that Terraform, Skaffold, Ansible or a step of a pipeline installs with other values than their own.
+
+use crate::charts::{BUDGET_OF_WEB, WEB, begin_chart, severities};
+
+/// How severe it is that the defaults of a chart block a drain, beside some files.
+fn beside(files: &[(&str, &str)], severity: &str) {
+    let Some((project, write)) = begin_chart("charts/web") else { return };
+    write(".git/HEAD", "");
+    write("charts/web/values.yaml", "web: {replicas: 1}\n");
+    write("charts/web/templates/web.yaml", &WEB.replace("replicas: 3", "replicas: {{ .Values.web.replicas }}"));
+    write("charts/web/templates/budget.yaml", &format!("{BUDGET_OF_WEB}  minAvailable: 1\n"));
+    write("infra/three.yaml", "web: {replicas: 3}\n");
+    write("infra/any.tftpl", "web:\n  replicas: ${pods}\n");
+    for (path, text) in files {
+        write(path, text);
+    }
+    assert_eq!(severities(&project, "pdb-blocks-eviction")[0], severity, "{files:?}");
+}
+
+fn release(lines: &str) -> String {
+    format!("resource \"helm_release\" \"web\" {{\n  chart = \"${{path.module}}/../charts/web\"\n{lines}\n}}\n")
+}
+
+#[test]
+fn terraform_gives_values_in_files_texts_objects_and_one_by_one() {
+    for (lines, severity) in [
+        ("", "error"),
+        ("values = [file(\"${path.module}/three.yaml\")]", "info"),
+        ("values = [\"${file(\"three.yaml\")}\"]", "info"),
+        ("values = [templatefile(\"any.tftpl\", { pods = var.pods })]", "info"),
+        ("values = [<<-EOT\n    web:\n      replicas: 2\n  EOT\n]", "info"),
+        ("values = [yamlencode({ web = { \"replicas\" : local.pods } })]", "info"),
+        ("values = [yamlencode({ web = { replicas = 1 } })]", "error"),
+        ("values = var.values", "error"),
+        ("set {\n  name = \"web.replicas\"\n  value = \"2\"\n}", "info"),
+        ("set = [{ name = \"web.replicas\", value = var.pods }]", "info"),
+        ("set = [{ name = \"web.replicas\", value = 1 }]\nvalues = [file(\"three.yaml\")]", "error"),
+        ("repository = \"https://charts.example.com\"\nvalues = [file(\"three.yaml\")]", "error"),
+        ("values = [file(\"three.yaml\")", "error"),
+    ] {
+        beside(&[("infra/main.tf", &release(lines))], severity);
+    }
+}
+
+#[test]
+fn each_release_of_terraform_counts_but_for_examples_and_modules_for_any_chart() {
+    let three = release("values = [file(\"three.yaml\")]");
+    beside(&[("infra/main.tf", &three), ("edge/main.tf", &release(""))], "error");
+    beside(&[("infra/main.tf", &three), ("example/main.tf", &release(""))], "info");
+    let any = "resource \"helm_release\" \"any\" {\n  chart = var.chart\n}\n";
+    beside(&[("infra/main.tf", &three), ("modules/main.tf", any)], "info");
+}
+
+#[test]
+fn skaffold_counts_by_its_profile_for_production_where_nothing_else_installs_the_chart() {
+    let deploy =
+        |more: &str| format!("deploy: {{helm: {{releases: [{{name: web, chartPath: ../charts/web, {more}}}]}}}}");
+    let skaffold = |text: &str| format!("apiVersion: skaffold/v4beta11\nkind: Config\n{text}\n");
+    let with_profile = |name: &str| {
+        skaffold(&format!("{}\nprofiles:\n- name: {name}\n  {}", deploy(""), deploy("valuesFiles: [three.yaml]")))
+    };
+    let file = "infra/skaffold.yaml";
+    beside(&[(file, &skaffold(&deploy("setValues: {web.replicas: 2}")))], "info");
+    beside(&[(file, &with_profile("prod"))], "info");
+    beside(&[(file, &with_profile("load"))], "error");
+    beside(&[(file, &with_profile("prod")), ("up.sh", "helm upgrade web charts/web\n")], "error");
+    beside(&[(file, &with_profile("load")), ("up.sh", "helm upgrade web charts/web -f infra/three.yaml\n")], "info");
+}
+
+#[test]
+fn tasks_of_ansible_and_steps_of_pipelines_give_values() {
+    let ansible = "- tasks:\n  - kubernetes.core.helm:\n      chart_ref: '{{ playbook_dir }}/../charts/web'\n      ";
+    let azure = "steps:\n- task: HelmDeploy@1\n  inputs:\n    chartPath: $(Build.SourcesDirectory)/charts/web\n    ";
+    let bake = "jobs:\n  ship:\n    steps:\n    - uses: azure/k8s-bake@v3\n      with:\n        helmChart: ./charts/web\n        ";
+    for (file, step, lines, severity) in [
+        ("ansible/site.yml", ansible, "values: {web: {replicas: '{{ pods }}'}}", "info"),
+        ("ansible/site.yml", ansible, "values_files: ['{{ playbook_dir }}/../infra/three.yaml']", "info"),
+        ("ansible/site.yml", ansible, "set_values: [{value: web.replicas=1}]", "error"),
+        ("azure-pipelines.yml", azure, "command: upgrade\n    overrideValues: tag=$(Tag),web.replicas=2", "info"),
+        ("azure-pipelines.yml", azure, "command: upgrade\n    arguments: --wait --set web.replicas=$(Pods)", "info"),
+        ("azure-pipelines.yml", azure, "command: package\n    overrideValues: web.replicas=2", "error"),
+        (".github/workflows/ship.yml", bake, "overrides: |\n          tag:4\n          web.replicas:2", "info"),
+        (".github/workflows/ship.yml", bake, "overrideFiles: infra/three.yaml", "info"),
+        (".github/workflows/ship.yml", bake, "overrides: tag:4", "error"),
+    ] {
+        beside(&[(file, &format!("{step}{lines}\n"))], severity);
+    }
+}
