@@ -41,6 +41,8 @@ pub struct Autoscaler {
     pub only_grows: bool,
     /// Whether it is certain that all it scales by is measured in its pods: no metric is `Object` or `External`.
     pub measures_only_pods: bool,
+    /// The resources whose use it holds against what the pods request, if it scales by nothing else.
+    pub shares_of: Vec<String>,
     /// The first field of `autoscaling/v2beta1` that a metric of `autoscaling/v2` has in place of its `target`.
     pub old_target: Option<Spanned<String>>,
 }

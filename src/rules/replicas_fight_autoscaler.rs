@@ -1,5 +1,6 @@
 use crate::cluster::{Cluster, ServerSideApplier, WorkloadRef};
 use crate::finding::{Finding, Severity};
+use crate::words::count;
 
 pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
     for workload in cluster.workloads() {
@@ -7,12 +8,20 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
             continue;
         };
         let Some(autoscaler) = cluster.autoscalers_of(workload).find(|it| cluster.decides(*it)) else { continue };
-        let bounds = (autoscaler.minimum(), autoscaler.max.known().copied());
-        if bounds == (Some(replicas.value), Some(replicas.value)) {
+        if autoscaler.leaves_at(replicas.value) {
             continue;
         }
         // Then an apply can only add pods for a while.
-        let takes_none = bounds.1.is_some_and(|most| most <= replicas.value);
+        let takes_none = autoscaler.max.known().is_some_and(|most| *most <= replicas.value);
+        let mut help = help(cluster, workload, replicas.span.source != workload.object.span.source);
+        if let Some(least) = autoscaler.minimum().filter(|least| *least < replicas.value)
+            && let Some((container, resource)) = cluster.unmeasured(workload, autoscaler)
+        {
+            let (name, pods) = (container.name(), count(least, "pod"));
+            help += &format!(
+                "; but first give container `{name}` a request for `{resource}`: without one the autoscaler measures nothing, and may stay at {pods}"
+            );
+        }
         // Without the step before it, an apply that misses the line would leave one pod: there is no fix.
         let finding = Finding::at(
             replicas.place(),
@@ -25,7 +34,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         )
         .label("the autoscaler decides about this")
         .because(autoscaler.object.title(), "it scales the workload")
-        .help(help(cluster, workload, replicas.span.source != workload.object.span.source))
+        .help(help)
         .about(workload.subject());
         out.push(if takes_none { finding.severity(Severity::Info) } else { finding });
     }

@@ -157,6 +157,11 @@ impl Cluster<'_> {
         lacks
     }
 
+    /// Whether a LimitRange may give the containers of a workload the requests that they lack.
+    pub(super) fn may_get_requests(&self, workload: WorkloadRef<'_>) -> bool {
+        self.linked(&self.all.others, defaults).any(|range| self.share_namespace(range.object, workload.object))
+    }
+
     /// The workloads whose pods get their resources from a VerticalPodAutoscaler.
     fn resized(&self) -> HashSet<u32> {
         let all = self.linked(&self.all.others, |object| match &object.body {

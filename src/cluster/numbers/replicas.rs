@@ -2,7 +2,7 @@
 
 use crate::cluster::platform::data::{WAKING_KEYS, WAKING_KINDS, begins, holds};
 use crate::cluster::relations::missed_target::misgrouped_target;
-use crate::cluster::{Cluster, Distance, Of, WorkloadRef};
+use crate::cluster::{Cluster, ContainerRef, Distance, Of, WorkloadRef};
 use crate::model::{Autoscaler, AutoscalerKind, Body, Field, Object, WorkloadKind};
 use crate::source::Span;
 
@@ -137,6 +137,24 @@ impl Cluster<'_> {
         self.autoscalers_of(workload).filter_map(|it| it.maximum()).max_by_key(|(most, _)| *most)
     }
 
+    /// A container without a request for a resource, where that leaves an autoscaler nothing to measure.
+    /// Source: kubernetes `pkg/controller/podautoscaler/replica_calculator.go`, `calculateRequests`.
+    pub fn unmeasured<'c>(
+        &'c self,
+        workload: WorkloadRef<'c>,
+        autoscaler: Of<'c, Autoscaler>,
+    ) -> Option<(ContainerRef<'c>, &'c str)> {
+        let of_pod = &self.template_of(workload)?.spec.requests;
+        let lacking = |resource: &'c String| {
+            let lacks = |it: &ContainerRef<'_>| {
+                !it.has_unknown_resources && it.requests.iter().chain(of_pod).all(|one| *one.resource != **resource)
+            };
+            Some((self.containers(workload).find(lacks)?, resource.as_str()))
+        };
+        let all: Vec<_> = autoscaler.body.shares_of.iter().map(lacking).collect::<Option<_>>()?;
+        all.into_iter().next().filter(|_| !self.may_get_requests(workload))
+    }
+
     /// Whether something starts pods of a workload that has none: KEDA, Flagger, or a tool that scales to zero.
     pub fn is_woken(&self, workload: WorkloadRef<'_>) -> bool {
         let keda = self.autoscalers_of(workload).any(|autoscaler| autoscaler.kind != AutoscalerKind::Horizontal);
@@ -200,6 +218,14 @@ impl Of<'_, Autoscaler> {
         let annotations = &self.object.metadata.annotations;
         let had_a_choice = self.max.known().is_none_or(|most| Some(most) != self.min.known());
         annotations.get(PAUSED_AT).is_some() || self.is_stopped() && had_a_choice
+    }
+
+    /// Whether it has no other number than some: its bounds are the same, or KEDA is told to pause.
+    pub fn leaves_at(&self, pods: i64) -> bool {
+        match self.object.metadata.annotations.value(PAUSED_AT) {
+            Some(held) => held.parse() == Ok(pods),
+            None => self.is_stopped() || (self.minimum(), self.max.known()) == (Some(pods), Some(&pods)),
+        }
     }
 
     /// Whether KEDA leaves the number as it is. It takes all for true that is not false.

@@ -40,6 +40,8 @@ impl Cluster<'_> {
                 let stays = self.leaves_before(container, delay)?;
                 let may_be_native = serves_others(container.container)
                     && !self.has_hook(container)
+                    // It needs its server, which would start after it and stop before it.
+                    && !container.is_sentinel()
                     && !self.starts_with_sibling(container)
                     && self.has(Feature::NativeSidecars);
                 Some(EarlySibling { container, waiting, delay, stays, may_be_native })

@@ -54,9 +54,10 @@ impl Cluster<'_> {
     /// Whether all that a hook does is to stop a process by a name that nothing ties to its container's server, so that it may be a helper's.
     pub fn may_stop_helper(&self, container: ContainerRef<'_>, stop: &StopAction) -> bool {
         const OF_SERVERS: &[&str] =
-            &[".jar", "beam", "caddy", "openresty", "php", "python", "ruby", "runserver", "uwsgi"];
+            &[".jar", "beam", "caddy", "openresty", "php", "python", "ruby", "runserver", "tomcat", "uwsgi"];
+        const BY_NAME: &[&str] = &["killall", "pkill", "service", "systemctl"];
         let mut words = stop.command.split_whitespace();
-        let is_by_name = words.next().is_some_and(|it| it.ends_with("pkill") || it.ends_with("killall"));
+        let is_by_name = words.next().is_some_and(|it| BY_NAME.iter().any(|name| it.ends_with(name)));
         let is_tied = |name: &str| {
             RUNTIMES.iter().chain(OF_SERVERS).any(|known| name.contains(known))
                 || name.split('.').next() == Some("server")
@@ -64,7 +65,7 @@ impl Cluster<'_> {
                 || name.contains(container.name())
                 || container.words().flatten().any(|word| word.contains(name))
         };
-        let names = words.filter(|word| !word.starts_with('-'));
+        let names = words.filter(|word| !word.starts_with('-') && *word != "stop");
         is_by_name
             && self.hook_chores(container) == 1
             && !names.map(|name| name.trim_matches(['"', '\'', '^', '$'])).any(is_tied)

@@ -242,13 +242,31 @@ impl Cluster<'_> {
         if let Some(advice) = self.held_under(budget) {
             return (advice, None);
         }
-        let repair = self.one_at_a_time(Repair::risky("write `maxUnavailable: 1`"), budget);
         let step = self.step_for_selected(budget).filter(|_| self.counts_pods(budget));
         let step = step.or_else(|| self.workloads_of_budget(budget).find_map(|it| self.step_for_missing_pods(it)));
-        self.minding_waits(
-            self.workloads_of_budget(budget),
-            with_step((self.one_at_a_time_advice(budget), repair), step),
-        )
+        self.minding_waits(self.workloads_of_budget(budget), with_step(self.few_at_a_time(budget), step))
+    }
+
+    /// How a budget comes to let one pod go at a time, or a tenth of so many that drains would crawl.
+    fn few_at_a_time(&self, budget: Of<'_, Budget>) -> (String, Option<Repair>) {
+        const MANY: i64 = 20;
+        let one = self.one_at_a_time(Repair::risky("write `maxUnavailable: 1`"), budget);
+        let has_many = |it: WorkloadRef<'_>| {
+            let most = self.most_replicas(it).map(|(most, _)| most).max(self.replicas_of(it).declared);
+            most >= Some(MANY) && !it.is_stateful() && !self.may_vote(it)
+        };
+        let is_for_many = || self.workloads_of_budget(budget).map(has_many).min() == Some(true);
+        let Some(spec) = budget.spec.as_ref().filter(|_| one.is_some() && is_for_many()) else {
+            return (self.one_at_a_time_advice(budget), one);
+        };
+        let (tenth, write) = ("10%", "write `maxUnavailable: 10%`");
+        let repair = match budget.limit() {
+            Limit::MinAvailable(_) => {
+                Repair::risky(write).replace(spec.span, &["minAvailable"], "maxUnavailable", tenth)
+            }
+            _ => Repair::risky(write).set(spec.span, &["maxUnavailable"], tenth),
+        };
+        (format!("{write}{}", self.without_minimum(budget)), Some(repair))
     }
 
     /// Whether an eviction may cost the pods of a workload more than requests: work that takes long, or what they keep.

@@ -44,6 +44,7 @@ pub(super) fn horizontal(object: &Fields<'_, '_>, metadata: &Metadata, api_versi
         triggers: Vec::new(),
         only_grows: false,
         measures_only_pods: spec.as_ref().is_some_and(|spec| measures_only_pods(spec, metadata)),
+        shares_of: spec.as_ref().and_then(|spec| shares_of(spec, metadata)).unwrap_or_default(),
         old_target: spec.as_ref().filter(|_| api_version == "autoscaling/v2").and_then(old_target),
         target: spec.as_ref().and_then(|spec| target_ref(spec, "scaleTargetRef", &SCALE_TARGET)),
         spec: spec.map(|spec| spec.place()),
@@ -57,15 +58,27 @@ fn old_target(spec: &Fields<'_, '_>) -> Option<Spanned<String>> {
     fields.find(|entry| OLD.contains(&entry.key)).map(|entry| At::entry(&entry).spanned(entry.key.to_owned()))
 }
 
-/// Without metrics it is the CPU. `autoscaling/v1` has the others in an annotation.
+/// The annotation in which `autoscaling/v1` has its metrics besides the CPU.
+const OLD_METRICS: &str = "autoscaling.alpha.kubernetes.io/metrics";
+
+/// Without metrics it is the CPU.
 fn measures_only_pods(spec: &Fields<'_, '_>, metadata: &Metadata) -> bool {
     let is_of_pods = |metric: Node<'_>| {
         let kind = metric.get("type").map(|entry| entry.value.value());
         matches!(kind, Some(Value::Str("Resource" | "ContainerResource" | "Pods")))
     };
     let are_of_pods = |metrics: At<'_>| metrics.node.value() == Value::Sequence && metrics.node.items().all(is_of_pods);
-    metadata.annotations.get("autoscaling.alpha.kubernetes.io/metrics").is_none()
-        && spec.get("metrics").is_none_or(are_of_pods)
+    metadata.annotations.get(OLD_METRICS).is_none() && spec.get("metrics").is_none_or(are_of_pods)
+}
+
+fn shares_of(spec: &Fields<'_, '_>, metadata: &Metadata) -> Option<Vec<String>> {
+    let resource = |metric: Node<'_>| {
+        metric.str_at(&["resource", "target", "type"]).filter(|kind| *kind == "Utilization")?;
+        metric.str_at(&["resource", "name"]).map(str::to_owned)
+    };
+    let all =
+        spec.get("metrics").map_or_else(|| Some(vec!["cpu".to_owned()]), |it| it.node.items().map(resource).collect());
+    all.filter(|_| metadata.annotations.get(OLD_METRICS).is_none())
 }
 
 pub(super) fn scaled_object(object: &Fields<'_, '_>) -> Autoscaler {
@@ -82,6 +95,7 @@ pub(super) fn scaled_object(object: &Fields<'_, '_>) -> Autoscaler {
         triggers: spec.as_ref().map_or_default(|spec| spec.each("triggers", &CUSTOM)).iter().map(trigger).collect(),
         only_grows: policy.is_some_and(|it| it.as_str() == Some("Disabled")),
         measures_only_pods: false,
+        shares_of: Vec::new(),
         old_target: None,
         target: spec.as_ref().and_then(|spec| target_ref(spec, "scaleTargetRef", &CUSTOM)),
         spec: spec.map(|spec| spec.place()),
@@ -127,6 +141,7 @@ pub(super) fn http_scaled_object(object: &Fields<'_, '_>, metadata: &Metadata) -
         triggers: Vec::new(),
         only_grows: false,
         measures_only_pods: false,
+        shares_of: Vec::new(),
         old_target: None,
         target,
         spec: spec.map(|spec| spec.place()),
