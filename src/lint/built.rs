@@ -138,6 +138,7 @@ impl Project<'_> {
         });
         leave_one_cause(&mut found);
         several::mind_others(&mut found, |id| self.file(id).is_some_and(File::is_template));
+        versions::mind_routes(&mut found, worlds);
         follow_production(&mut found, worlds);
         defaults::settle(&mut found, worlds, self);
         found

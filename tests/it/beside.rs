@@ -124,6 +124,7 @@ fn a_dockerfile_says_that_a_shell_is_process_1() {
     // Whoever else has one, this one is called alike.
     let two = [("tide/Dockerfile", shell_form), ("ebb/Dockerfile", "FROM debian\nCOPY . .\nCMD [\"ebb\"]\n")];
     assert!(is_blocked(&told(&two, tide)));
+    assert!(is_blocked(&told(&[(".docker/Dockerfile", shell_form)], tide)));
 }
 
 #[test]

@@ -977,3 +977,40 @@ fn no_budget_is_added_to_manifests_that_a_chart_of_budgets_guards() {
         assert_eq!(!diff(project.path(), "missing-pdb").is_empty(), is_fixed, "{app}, {is_built}");
     }
 }
+
+#[test]
+fn a_version_stays_in_a_selector_for_values_that_run_several() {
+    let Some((chart, write)) = begin_chart("") else { return };
+    let labels = "{app: web, app.kubernetes.io/version: {{ $version }} }";
+    let web = WEB.replace("{name: web}", "{name: 'web-{{ $at }}'}").replace("web:1,", "web:{{ $version }},");
+    let web = web.replace("{labels: {app: web}}", &format!("{{labels: {labels}}}"));
+    let web = web.replace("{selector: {app: web}", &format!("{{selector: {labels}"));
+    write(
+        "templates/web.yaml",
+        &format!("{{{{ range $at, $version := .Values.versions }}}}\n---\n{web}{{{{ end }}}}\n"),
+    );
+    write("values.yaml", "versions: [1.4.2]\n");
+    let help =
+        || report(chart.path(), &["--isolated", "--select", "service-selects-version"])["diagnostics"].to_string();
+    assert!(help().contains("out of the selector") && !help().contains("versions apart"), "{}", help());
+    write("values-prod.yaml", "versions: [1.4.2, 2.0.1]\n");
+    assert!(help().contains("with values-prod.yaml` this line keeps versions apart"), "{}", help());
+}
+
+#[test]
+fn a_default_for_the_minimum_does_not_count_where_the_other_amount_comes_first() {
+    let Some((chart, write)) = begin_chart("") else { return };
+    write("values.yaml", "budget: {minAvailable: 3}\n");
+    write("templates/web.yaml", WEB);
+    let least = "  minAvailable: {{ .Values.budget.minAvailable | default 1 }}\n";
+    let most = "{{ if .Values.budget.maxUnavailable }}\n  maxUnavailable: {{ .Values.budget.maxUnavailable }}\n";
+    for (amounts, takes_change) in [
+        (format!("{most}{{{{ else }}}}\n{least}{{{{ end }}}}\n"), false),
+        (format!("{most}{{{{ end }}}}\n{least}"), true),
+    ] {
+        write("templates/budget.yaml", &format!("{BUDGET_OF_WEB}{amounts}"));
+        let report = report(chart.path(), &["--isolated", "--select", "pdb-blocks-eviction"]);
+        let help = report["diagnostics"][0]["help"].as_str().unwrap();
+        assert_eq!(help.contains("a change of the template"), takes_change, "{help}");
+    }
+}

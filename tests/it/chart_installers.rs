@@ -1,6 +1,6 @@
-//! Charts that Terraform, Skaffold, Ansible or a step of a pipeline installs with other values than their own.
+//! Charts that Terraform, Skaffold, Ansible and the like install with other values than their own, which are not rendered.
 
-use crate::charts::{BUDGET_OF_WEB, WEB, begin_chart, severities};
+use crate::charts::{BUDGET_OF_WEB, WEB, begin_chart, served, severities};
 
 /// How severe it is that the defaults of a chart block a drain, beside some files.
 fn beside(files: &[(&str, &str)], severity: &str) {
@@ -84,5 +84,28 @@ fn tasks_of_ansible_and_steps_of_pipelines_give_values() {
         (".github/workflows/ship.yml", bake, "overrides: tag:4", "error"),
     ] {
         beside(&[(file, &format!("{step}{lines}\n"))], severity);
+    }
+}
+
+#[test]
+fn values_that_are_not_rendered_may_decide_what_a_rule_is_about() {
+    let helmfile = "releases: [{name: web, chart: ./web, values: [live.yaml.gotmpl]}]\n";
+    let (steady, rolling) =
+        ("tag: {{ .Values.tag }}\nstrategy: {type: Recreate}\n", "strategy:\n  type: RollingUpdate\n");
+    for (installer, values, severity) in [
+        (("helmfile.yaml", helmfile), steady, "error"),
+        (("helmfile.yaml", helmfile), rolling, "info"),
+        (("up.sh", "helm upgrade web ./web -f live.yaml.gotmpl\n"), steady, "error"),
+        (("up.sh", "helm upgrade web ./web -f live.yaml.gotmpl\n"), rolling, "info"),
+        (("up.sh", "helm upgrade web ./web --set strategy.type=Recreate\n"), "", "error"),
+        (("up.sh", "helm upgrade web ./web --set strategy.type=RollingUpdate\n"), "", "info"),
+    ] {
+        let Some((project, write)) = begin_chart("web") else { return };
+        write(".git/HEAD", "");
+        write("web/values.yaml", "strategy: {type: Recreate}\n");
+        write("web/templates/web.yaml", &served("  replicas: 3\n  strategy: {{ toJson .Values.strategy }}\n"));
+        write("live.yaml.gotmpl", values);
+        write(installer.0, installer.1);
+        assert_eq!(severities(&project, "recreate-downtime"), [severity], "{installer:?} {values}");
     }
 }

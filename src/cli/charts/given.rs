@@ -18,7 +18,7 @@ use crate::cli::paths::{in_common, name_of, physical_file, shown, slashes};
 use crate::cli::terminal;
 use crate::cluster::is_kustomization;
 use crate::compose::Open;
-use crate::compose::helm::{self, Inline, Kept, Release, Start, ValuesFile, Way};
+use crate::compose::helm::{self, Inline, Kept, Matter, Release, Start, ValuesFile, Way};
 use crate::compose::kustomize::{FILE_NAMES, chart_path};
 use crate::config::{ChartValues, Settings};
 use crate::lint::File;
@@ -43,6 +43,8 @@ pub(super) struct Given {
     pub(super) is_amended: bool,
     /// Whether these may have another number of pods, or another budget.
     pub(super) is_uncounted: bool,
+    /// What else these may decide.
+    pub(super) undecided: Vec<Matter>,
     /// Other orders with the same values, which are not rendered again.
     pub(super) twins: Vec<Order>,
     /// Whether it is one of too many to render, so that no fix is proven for it.
@@ -385,15 +387,22 @@ fn given(
         is_uncounted: release.is_uncounted,
         ..Given::default()
     };
-    for way in release.files {
+    let find = |way: &Way| {
         let start = match way.start {
             Start::Top => top,
             Start::Beside => beside,
             Start::Chart | Start::Registry => layout.folder.as_path(),
             Start::Found => Path::new("/"),
         };
-        let file = physical_file(&start.join(&way.path));
-        if file.is_file() && file.starts_with(top) {
+        Some(physical_file(&start.join(&way.path))).filter(|file| file.is_file() && file.starts_with(top))
+    };
+    let own = layout.folder.join("values.yaml");
+    for file in release.templated.iter().filter_map(find) {
+        let [values, own] = [&file, &own].map(|file| read.read(file).unwrap_or_default());
+        given.undecided.extend(Matter::all_changed(&values, &own));
+    }
+    for way in release.files {
+        if let Some(file) = find(&way) {
             for (_, earlier) in release.outvoting.iter().filter(|(it, _)| *it == way) {
                 release.inline.give_way(earlier, &read.read(&file).unwrap_or_default());
             }
@@ -402,7 +411,6 @@ fn given(
             given.lacks.push(Open::new(way.place, format!("`{}`, which is not there", way.path)));
         }
     }
-    let own = layout.folder.join("values.yaml");
     if given.files.first() == Some(&own) {
         given.files.remove(0); // It is read anyway, before all others.
     } else if release.replaces_own && !given.files.is_empty() {

@@ -64,7 +64,13 @@ impl Run<'_> {
     pub(super) fn render(&self) -> Option<Rendering> {
         let name_in_project = self.layout.top.as_ref().map(|top| self.given.title(self.layout, top));
         let takers = self.given.twins.iter().filter(|_| self.given.order.is_none()).map(|it| it.source).collect();
-        Some(Rendering { name_in_project, takers, ..self.render_as(self.given.title(self.layout, self.here))? })
+        let undecided = self.given.undecided.clone();
+        Some(Rendering {
+            name_in_project,
+            takers,
+            undecided,
+            ..self.render_as(self.given.title(self.layout, self.here))?
+        })
     }
 
     fn render_as(&self, name: String) -> Option<Rendering> {

@@ -22,6 +22,8 @@ pub struct Release {
     pub package: Option<Package>,
     /// In the order in which they count: later ones win.
     pub files: Vec<Way>,
+    /// Files that are not among these, as a program fills them in first.
+    pub templated: Vec<Way>,
     /// Whether the first of the files stands for the chart's own values.
     pub replaces_own: bool,
     /// ConfigMaps with values, which win over those of files.
@@ -332,6 +334,7 @@ impl Release {
             chart,
             package: None,
             files: Vec::new(),
+            templated: Vec::new(),
             replaces_own: false,
             from: Vec::new(),
             inline: Inline::default(),
@@ -380,6 +383,7 @@ impl Release {
         let path = &file.path;
         if path.contains(['{', '$', '*']) || path.contains("://") || path.ends_with(".gotmpl") {
             self.lack_values(file.place, &format!("{program}, for its values in `{path}`"));
+            self.templated.push(file);
         } else {
             if !self.inline.values.is_empty() {
                 self.outvoting.push((file.clone(), self.inline.clone()));

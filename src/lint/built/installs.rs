@@ -3,18 +3,39 @@
 use std::path::Path;
 
 use crate::cluster::{Installer, Repositories};
-use crate::compose::helm::{Call, VARIABLE, counts_pods, is_recipe};
+use crate::compose::helm::{Call, Matter, VARIABLE, counts_pods, is_recipe};
 use crate::lint::File;
 use crate::source::{Source, SourceId, folder_of, to_u32};
 use crate::yaml;
 
-/// What a call of Helm gives a key.
-pub(super) type Given<'g> = &'g dyn Fn(&str) -> Option<String>;
+/// The values of a call of Helm.
+pub(super) struct Given<'g> {
+    call: &'g Call,
+    /// The texts of its files.
+    files: Vec<String>,
+}
+
+impl Given<'_> {
+    /// What they have for a key: the last file holds, and `--set` wins over all files.
+    pub(super) fn value(&self, key: &str) -> Option<String> {
+        let set =
+            self.call.sets.iter().rev().find_map(|set| Some(set.strip_prefix(key)?.strip_prefix('=')?.to_owned()));
+        let value = set.or_else(|| self.files.iter().rev().find_map(|text| value_in(text, key)))?;
+        Some(if value.contains(['$', '{']) { VARIABLE.to_owned() } else { value })
+    }
+
+    /// Whether they say something else about a matter than the chart's own.
+    pub(super) fn change(&self, matter: Matter, own: &str) -> bool {
+        let mut sets = self.call.sets.iter().filter_map(|set| set.split_once('='));
+        sets.any(|(key, value)| matter.is_at(key) && value_in(own, key).is_none_or(|it| it != value))
+            || self.files.iter().any(|values| matter.is_changed(values, own))
+    }
+}
 
 /// One of those that install the chart of a `Chart.yaml`, if each that may do so has values that change something. Only those
 /// count that may have all of some `values`.
 pub(super) fn changer_of<'f>(
-    is_change: impl Fn(Given<'_>) -> bool,
+    is_change: impl Fn(&Given<'_>) -> bool,
     values: &[&str],
     recipe: &Source,
     repositories: &Repositories,
@@ -31,8 +52,7 @@ pub(super) fn changer_of<'f>(
         first = first.or(paths.is_some().then_some(file));
         let paths: Vec<String> = paths.into_iter().flatten().flatten().collect();
         let changes = |paths: &Vec<&str>| {
-            let texts: Vec<String> = paths.iter().filter_map(|path| read(path)).collect();
-            is_change(&|key| value_of(key, &call, &texts))
+            is_change(&Given { call: &call, files: paths.iter().filter_map(|path| read(path)).collect() })
         };
         ways(&paths, files).iter().all(changes).then_some(())?;
     }
@@ -94,13 +114,6 @@ fn ways<'p, 'f: 'p>(paths: &'p [String], files: &(impl Iterator<Item = &'f File>
     let with = |path| written.iter().map(|it| if *it == pattern { path } else { *it }).collect();
     let all: Vec<_> = values.filter(fits).map(with).collect();
     if all.is_empty() { vec![written] } else { all }
-}
-
-/// What a call with some files gives a key: the last one holds, and `--set` wins over all files.
-fn value_of(key: &str, call: &Call, files: &[String]) -> Option<String> {
-    let set = call.sets.iter().rev().find_map(|set| Some(set.strip_prefix(key)?.strip_prefix('=')?.to_owned()));
-    let value = set.or_else(|| files.iter().rev().find_map(|text| value_in(text, key)))?;
-    Some(if value.contains(['$', '{']) { VARIABLE.to_owned() } else { value })
 }
 
 /// What a file of values has at a key such as `api.replicas`.

@@ -2,7 +2,7 @@
 
 use std::cmp::Ordering;
 
-use super::defaults::values_of;
+use super::defaults::{matter_of, values_of};
 use super::installs::{Given, changer_of, value_in};
 use super::{Instance, keys};
 use crate::cluster::Repositories;
@@ -19,7 +19,7 @@ pub(super) const BY_SCRIPT: &str = "installs it with other values";
 pub(super) fn mind(it: &mut Instance, recipe: &File, repositories: &Repositories, project: &Project<'_>) {
     if it.goes_with_more_pods {
         mind_more_pods(it, recipe, repositories, project);
-    } else if it.severity() == Severity::Error {
+    } else if it.built.roots.iter().all(|root| values_of(&root.name).is_none()) {
         mind_other_values(it, recipe, repositories, project);
     }
 }
@@ -36,19 +36,23 @@ fn mind_more_pods(it: &mut Instance, recipe: &File, repositories: &Repositories,
     let pods = places(it, project).into_iter().find_map(|(place, text)| keys::of_field(text, place, "replicas"))?;
     let switch = project.file(it.found.1.span.source).and_then(File::whole_text).and_then(keys::of_template);
     let may_be_several = |pods: String| pods == VARIABLE || pods.parse::<u32>().is_ok_and(|pods| pods > 1);
-    let is_change = |given: Given<'_>| {
-        given(pods).is_some_and(may_be_several) || switch.and_then(given).is_some_and(|it| it == "false")
+    let is_change = |given: &Given<'_>| {
+        given.value(pods).is_some_and(may_be_several)
+            || switch.and_then(|key| given.value(key)).is_some_and(|it| it == "false")
     };
     mind_scripts(it, is_change, recipe, repositories, project)
 }
 
-/// The same for an error that only the chart's own values give, by a number in one of the lines that it shows.
+/// The same for what only the chart's own values give: by what its rule is about, and for an error by a number in one of the
+/// lines that it shows.
 fn mind_other_values<'p>(
     it: &mut Instance,
     recipe: &File,
     repositories: &Repositories,
     project: &'p Project<'_>,
 ) -> Option<()> {
+    let (matter, is_error) = (matter_of(it), it.severity() == Severity::Error);
+    (matter.is_some() || is_error).then_some(())?;
     let own = repositories.text_of(&format!("{}/values.yaml", folder_of(recipe.source.location())))?;
     let lines = places(it, project).into_iter().filter_map(|(place, text)| text.get(place.bytes()));
     let number = |text: String| text.parse::<u32>().ok();
@@ -58,14 +62,14 @@ fn mind_other_values<'p>(
     };
     let keys =
         lines.filter(|it| !it.trim().contains('\n')).flat_map(|line| values_in(line).map(move |key| (line, key)));
-    let defaults: Vec<_> = keys.filter_map(default).collect();
-    let is_change = |given: Given<'_>| {
-        defaults.iter().any(|(line, key, own)| {
-            given(key).is_some_and(|it| number(it).is_none_or(|it| may_help(line, it.cmp(own))))
-        })
+    let defaults: Vec<_> = keys.filter(|_| is_error).filter_map(default).collect();
+    let is_change = |given: &Given<'_>| {
+        matter.is_some_and(|matter| given.change(matter, &own))
+            || defaults.iter().any(|(line, key, own)| {
+                given.value(key).is_some_and(|it| number(it).is_none_or(|it| may_help(line, it.cmp(own))))
+            })
     };
-    let is_of_defaults = it.built.roots.iter().all(|root| values_of(&root.name).is_none());
-    (is_of_defaults && !defaults.is_empty()).then(|| mind_scripts(it, is_change, recipe, repositories, project))?
+    (matter.is_some() || !defaults.is_empty()).then(|| mind_scripts(it, is_change, recipe, repositories, project))?
 }
 
 /// Whether a number that is higher or lower may mend what is wrong with a line.
@@ -81,7 +85,7 @@ fn may_help(line: &str, change: Ordering) -> bool {
 /// that holds for some values, it is only said of the others.
 fn mind_scripts(
     it: &mut Instance,
-    is_change: impl Fn(Given<'_>) -> bool,
+    is_change: impl Fn(&Given<'_>) -> bool,
     recipe: &File,
     repositories: &Repositories,
     project: &Project<'_>,

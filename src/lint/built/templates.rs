@@ -457,7 +457,13 @@ fn undone_by_default(help: &str, template: &str) -> Option<&'static str> {
         let lines = template.lines().filter(|line| line.trim_start().starts_with(key));
         lines.filter_map(|line| line.split_once("default ")).any(|(_, it)| !it.trim_start_matches('"').starts_with('0'))
     };
-    EMPTY.iter().find(|(key, empty)| help.contains(&format!("{key}: {empty}")) && has_default(key)).map(|(key, _)| *key)
+    // `minAvailable` is not printed at all where it is in the `else` of the other amount.
+    let behind = template.split_once("maxUnavailable:").and_then(|(_, rest)| rest.split_once("minAvailable:"));
+    let is_second = behind.is_some_and(|(between, _)| {
+        between.contains("else") && !between.split([' ', '{', '}', '-']).any(|it| it == "end")
+    });
+    let is_undone = |key: &str| has_default(key) && !(key == "minAvailable" && is_second);
+    EMPTY.iter().find(|(key, empty)| help.contains(&format!("{key}: {empty}")) && is_undone(key)).map(|(key, _)| *key)
 }
 
 /// Rules whose help has a name or a label of another object, or of a port.

@@ -1,11 +1,16 @@
-//! Versions in selectors that stay as they are, though they look as if each release changed them.
+//! Versions in selectors that stay as they are, though they look as if each release changed them, or that other releases need.
 
+use foldhash::HashMap;
+
+use super::Instance;
 use super::carry::Carrier;
 use crate::cluster::is_kustomization;
 use crate::finding::{Finding, Severity};
 use crate::lint::locate;
+use crate::lint::worlds::world::World;
 use crate::model::Body;
 use crate::source::{Span, folder_of};
+use crate::words::noted;
 
 /// Rules about labels in selectors that change with a release.
 const OF_VERSIONS: &[&str] = &["selector-volatile-label", "service-selects-version"];
@@ -47,4 +52,34 @@ impl Carrier<'_> {
         };
         self.project.repositories.as_ref().is_some_and(|(all, _)| all.script_with(template, packs).is_some())
     }
+}
+
+/// Says in the help where the line of a template with a version in a Service's selector has to stay for other values.
+pub(super) fn mind_routes(found: &mut [Instance], worlds: &[&World]) {
+    for (_, finding) in
+        found.iter_mut().map(|it| &mut it.found).filter(|(rule, _)| rule.id == "service-selects-version")
+    {
+        let mut sharing = worlds.iter().filter(|it| it.rendering.templates.contains(&finding.span.source));
+        if let Some(world) = sharing.find(|world| routes_by(world, finding.span)) {
+            let name = &world.rendering.name;
+            let note =
+                format!("only for this release, by a switch in the values: in `{name}` this line keeps versions apart");
+            finding.help = finding.help.as_deref().map(|help| noted(help, &note));
+            finding.repair = None;
+        }
+    }
+}
+
+/// Whether two Services of a world select other pods by nothing but what a line prints.
+fn routes_by(world: &World, line: Span) -> bool {
+    let mut versions = HashMap::default();
+    let services = world.file.objects.iter().filter(|it| matches!(it.body, Body::Service(_)));
+    services.filter_map(|it| it.selector()).any(|selector| {
+        let (mut printed, mut rest) = (Vec::new(), Vec::new());
+        for label in &selector.labels.entries {
+            let is_printed = label.value.place().is_some_and(|place| line.contains(world.origin(place)));
+            if is_printed { &mut printed } else { &mut rest }.push((&label.key, label.value.known()));
+        }
+        !printed.is_empty() && *versions.entry(rest).or_insert_with(|| printed.clone()) != printed
+    })
 }

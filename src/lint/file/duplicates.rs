@@ -288,6 +288,10 @@ fn has(whole: Node<'_>, part: Node<'_>, exactly: bool, effort: &mut usize) -> bo
             (!exactly || of_whole.len() == of_part.len())
                 && of_part.all(|wanted| of_whole.any(|item| has(item, wanted, true, effort)))
         }
+        (Value::Str(whole), Value::Str(part)) if !exactly && part.ends_with('\n') => {
+            let mut lines = whole.lines();
+            part.lines().all(|wanted| lines.any(|line| line == wanted))
+        }
         (whole, part) => whole == part,
     }
 }
