@@ -1684,3 +1684,22 @@ fn the_way_around_a_package_manager_works() {
     let behind_shell = help("", "[sh, -c, 'migrate && npm start']");
     assert!(behind_shell.contains("start the program itself") && !behind_shell.contains("with npm 10.9"));
 }
+
+#[test]
+fn an_image_may_end_in_what_its_dockerfile_builds() {
+    let (blocks, other) = ("FROM python:3.13-slim\nCOPY . .\nCMD bin/tide | tee log\n", "FROM debian\nCMD [\"ebb\"]\n");
+    let files = [("web/dockerfile", blocks), ("jobs/Dockerfile", other)];
+    let own = "          image: harbour.azurecr.io/tides-web:1.4";
+    assert!(is_blocked(&told(&files, own)));
+    let second = deployment(&own.replace("tides", "ebb")).replace("tide", "ebb");
+    assert!(!is_blocked(&told(&[files[0], files[1], ("k8s/ebb.yaml", &second)], own)));
+    assert!(!is_blocked(&told(&files, "          image: harbour/tides-web:1.4")));
+}
+
+#[test]
+fn a_script_without_an_ending_may_be_in_any_folder() {
+    let recipe = "FROM ruby:3.4-alpine\nCOPY . .\nCMD [\"./docker/scripts/run\"]\n";
+    let own = "          image: example/tide:3f2c1ab";
+    assert!(is_blocked(&told(&[("Dockerfile", recipe), ("docker/scripts/run", LAST)], own)));
+    assert!(!is_blocked(&told(&[("Dockerfile", recipe), ("docker/scripts/run", HANDS_OVER)], own)));
+}

@@ -1014,3 +1014,16 @@ fn a_default_for_the_minimum_does_not_count_where_the_other_amount_comes_first()
         assert_eq!(help.contains("a change of the template"), takes_change, "{help}");
     }
 }
+
+#[test]
+fn an_image_that_a_chart_leaves_open_is_built_by_the_only_dockerfile() {
+    let Some((project, write)) = begin_chart("chart") else { return };
+    write(".git/HEAD", "");
+    write("Dockerfile", "FROM python:3.13-slim\nCOPY . .\nCMD bin/web | tee log\n");
+    write("chart/values.yaml", "image: {repository: null, tag: null}\n");
+    write(
+        "chart/templates/web.yaml",
+        &WEB.replace("example/web:1", "'{{ .Values.image.repository }}:{{ .Values.image.tag }}'"),
+    );
+    advises(&project, "shell-wrapper-blocks-sigterm", "in `Dockerfile`, line 3");
+}

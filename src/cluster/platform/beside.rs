@@ -119,14 +119,14 @@ impl Cluster<'_> {
 
     /// The script of the repository that a word of a container's command means, where that is certain.
     pub(super) fn own_script(&self, container: ContainerRef<'_>, word: &str) -> Option<OwnScript> {
-        let may_be_one = is_script(word) || is_in_bin(word);
+        let may_be_one = is_script(word) || is_from_top(word);
         if !may_be_one || word.contains(char::is_whitespace) || is_mounted(container.container, word) {
             return None;
         }
         let repository = self.repository(container)?;
         let image = container.image().map(Image::parse);
         let is_foreign = image.is_some_and(|image| is_foreign(&image) && !is_called_after(&image, &repository))
-            && !self.is_left_by_helm(container);
+            && !self.awaits_image(container);
         if !is_script(word) {
             let is_built_here = !is_foreign && repository.files.iter().any(|path| path == "Dockerfile");
             let path = word.trim_start_matches("./").to_owned();
@@ -155,10 +155,10 @@ pub fn is_script(path: &str) -> bool {
     has_extension(".sh") || has_extension(".bash") || name.ends_with("entrypoint")
 }
 
-/// Whether a path leads from the top of a project to one of its programs, whose name does not tell the language: `bin/worker`.
-fn is_in_bin(path: &str) -> bool {
-    let (folder, name) = path.trim_start_matches("./").split_once('/').unwrap_or_default();
-    ["bin", "script", "scripts"].contains(&folder) && !name.contains(['.', '/'])
+/// Whether a path may lead from the top of a project to one of its programs, whose name does not tell the language: `bin/worker`.
+fn is_from_top(path: &str) -> bool {
+    let (folder, name) = path.trim_start_matches("./").rsplit_once('/').unwrap_or_default();
+    folder.starts_with(char::is_alphabetic) && !folder.contains(['.', '$', '=', ':']) && !name.contains('.')
 }
 
 /// Whether a path is that of a recipe for an image.
@@ -177,7 +177,7 @@ pub(super) fn is_ending_for_users(word: &str) -> bool {
 /// What tells such a file from others in its folder: `web` of `Dockerfile-web`, nothing of `Dockerfile`.
 pub(super) fn ending_of_recipe(path: &str) -> Option<&str> {
     let name = path.rsplit('/').next().unwrap_or(path);
-    if name == "Dockerfile" || name == "Containerfile" {
+    if ["Dockerfile", "Containerfile"].iter().any(|it| it.eq_ignore_ascii_case(name)) {
         return Some("");
     }
     let behind = name.strip_prefix("Dockerfile");

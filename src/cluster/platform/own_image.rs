@@ -62,8 +62,7 @@ impl Cluster<'_> {
             [(path, title)] if title == repository.name => Some(path),
             _ => None,
         };
-        let path =
-            if self.is_left_by_helm(container) { only() } else { self.recipe_of(&image, &repository) }?.to_owned();
+        let path = if self.awaits_image(container) { only() } else { self.recipe_of(&image, &repository) }?.to_owned();
         Some((repository, path))
     }
 
@@ -96,15 +95,17 @@ impl Cluster<'_> {
         variables.map(|(name, value)| format!("{name}={value}")).chain(files).collect()
     }
 
-    /// Whether a container has the repository that `helm create` writes, and is no nginx: it is alone in its pod, has no settings
-    /// for one, and other ports. Whoever installs the chart names the real image.
-    pub(super) fn is_left_by_helm(&self, container: ContainerRef<'_>) -> bool {
+    /// Whether whoever installs a chart names the image of a container that is alone in its pod. It has no repository, or the one
+    /// that `helm create` writes and is no nginx: it has no settings for one, and other ports.
+    pub(super) fn awaits_image(&self, container: ContainerRef<'_>) -> bool {
+        let is_no_nginx = || {
+            !container.mounts.iter().any(|it| it.path.contains("nginx"))
+                && !container.ports.is_empty()
+                && container.ports.iter().all(|it| it.port.known().is_some_and(|port| *port != 80))
+        };
         self.is_chart
-            && container.image().is_some_and(|image| image.starts_with("nginx:"))
+            && container.image().is_some_and(|it| it.starts_with(':') || it.starts_with("nginx:") && is_no_nginx())
             && self.containers(container.workload).count() == 1
-            && !container.mounts.iter().any(|it| it.path.contains("nginx"))
-            && !container.ports.is_empty()
-            && container.ports.iter().all(|it| it.port.known().is_some_and(|port| *port != 80))
     }
 
     /// The Dockerfile of the repository that the image of a container is certainly built from, with its path. SIGTERM stops
@@ -183,9 +184,8 @@ impl Cluster<'_> {
         }
         let recipes = recipes(&repository);
         let titles: Vec<&str> = recipes.iter().map(|(_, title)| *title).collect();
-        let is_part = |title: &str| image.name.strip_suffix(title).is_some_and(|rest| rest.ends_with(['-', '_']));
         let is_alike = is_called_like(&image, &repository, &titles);
-        let part = titles.iter().filter(|title| is_part(title)).max_by_key(|title| title.len());
+        let part = titles.iter().filter(|title| ends_in(image.name, title)).max_by_key(|title| title.len());
         if let Some(part) = part.filter(|_| is_alike || !is_foreign(&image)) {
             return recipes.iter().filter(|(_, title)| title == part).all(|(path, _)| ends_bare(path));
         }
@@ -202,7 +202,8 @@ impl Cluster<'_> {
         })
     }
 
-    /// The Dockerfile of an image: the one that is called alike, or the only one where the project has one image.
+    /// The Dockerfile of an image: the one that is called alike, the only one where the project has one image, or the one that
+    /// is called as no other image ends.
     fn recipe_of<'r>(&self, image: &Image<'_>, repository: &'r Repository) -> Option<&'r str> {
         let recipes = recipes(repository);
         let part = part_of(image, repository);
@@ -214,6 +215,12 @@ impl Cluster<'_> {
         match (named.next(), named.next(), recipes.as_slice()) {
             (Some((path, _)), None, _) if is_own => Some(path),
             (None, _, [(path, _)]) if self.is_built_here(image) && self.is_only_image(image) => Some(path),
+            (None, ..) if self.is_built_here(image) => {
+                let mut fitting = recipes.iter().filter(|(_, title)| ends_in(image.name, title));
+                let (path, title) = fitting.next().filter(|_| fitting.next().is_none())?;
+                let mut others = self.own_names().iter().filter(|name| !name.eq_ignore_ascii_case(image.name));
+                (!others.any(|name| name == title || ends_in(name, title))).then_some(path)
+            }
             _ => None,
         }
     }
@@ -226,8 +233,11 @@ impl Cluster<'_> {
 
     /// Whether the project runs no other image that could be its own.
     fn is_only_image(&self, image: &Image<'_>) -> bool {
-        let names = self.beside.as_ref().map_or(&[][..], |beside| &beside.images.names);
-        names.iter().all(|name| name.eq_ignore_ascii_case(image.name))
+        self.own_names().iter().all(|name| name.eq_ignore_ascii_case(image.name))
+    }
+
+    fn own_names(&self) -> &[String] {
+        self.beside.as_ref().map_or(&[], |beside| &beside.images.names)
     }
 }
 
@@ -293,6 +303,11 @@ fn part_of<'i>(image: &Image<'i>, repository: &Repository) -> Option<&'i str> {
     (project.eq_ignore_ascii_case(&repository.name) && image.repository.contains('/')).then_some(part)
 }
 
+/// Whether the name of an image ends in what a Dockerfile builds: `shop-api`.
+fn ends_in(image: &str, title: &str) -> bool {
+    image.strip_suffix(title).is_some_and(|rest| rest.ends_with(['-', '_']))
+}
+
 /// Whether each word of an image's name, and of whose it is, is one of the project's name or of what it builds:
 /// `harbour/tide-api` in `harbour-tide`, which has an `api.Dockerfile`.
 fn is_called_like(image: &Image<'_>, repository: &Repository, titles: &[&str]) -> bool {
@@ -352,6 +367,7 @@ mod tests {
             ("DockerfileProd", Some("tide")),
             (".deploy/prod.dockerfile", Some("tide")),
             ("Dockerfile_web", Some("web")),
+            ("web/dockerfile", Some("web")),
             ("dockerfile.go", None),
             ("Dockerfile-web-Dev", None),
             ("Dockerfile.dev", None),
