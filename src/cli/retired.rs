@@ -12,7 +12,8 @@ pub(super) fn is_given_up(top: &Path) -> bool {
 
 /// Whether a line says so of the whole project, and no more: by a sentence, a heading, or a tag in the title.
 fn says_so(line: &str) -> bool {
-    const OVER: &[&str] = &["archived", "decommissioned", "no longer maintained", "no longer used", "retired"];
+    const OVER: &[&str] =
+        &["archived", "decommissioned", "deprecated", "no longer maintained", "no longer used", "retired"];
     let line = line.to_ascii_lowercase().replace(" and ", ",").replace(" as of ", ",");
     let clause = line.split(['.', ',', ';']).next().unwrap_or("");
     let words: Vec<&str> = clause.split(|it: char| !it.is_alphanumeric()).filter(|it| !it.is_empty()).collect();
@@ -40,6 +41,7 @@ mod tests {
     fn only_what_is_said_of_the_whole_project_counts() {
         for (line, is_over) in [
             ("## NO LONGER USED", true),
+            ("# DEPRECATED", true),
             ("# [Archived] Charts of the shop", true),
             ("> **This repository has been retired**, see the new one.", true),
             ("This project is no longer maintained by its first authors.", false),

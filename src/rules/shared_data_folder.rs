@@ -34,7 +34,13 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         let stops_first = cluster.rollouts_of(workload).all(|numbers| numbers.unavailable >= numbers.replicas);
         let is_gap = pods == 1 && !has_to_move && !store.is_on_node() && cluster.takes_over(store);
         let is_held = |need| matches!(need, Need::Claim(held) if cluster.doubt_about(workload, held).is_none());
-        let harm = if has_to_move && stops_first {
+        // Two pods with one port of their node never meet there.
+        let has_port = obstacles.iter().any(|obstacle| matches!(obstacle.need, Need::HostPort(_)));
+        let harm = if has_port && has_to_move {
+            "it waits for the port on the same node and for the volume on another, and the update never ends"
+        } else if has_port && store.is_on_node() {
+            "on the same node it waits for the port, on another node it begins with an empty data folder"
+        } else if has_to_move && stops_first {
             "on the same node both use one data folder until the first has stopped"
         } else if (store.is_on_disk() || obstacles.iter().any(|it| is_held(it.need)))
             && !cluster.is_kept_on_one_node(workload)
@@ -49,7 +55,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         };
         let finding = match pods {
             2.. => several(workload, store, pods, scaled.is_some()),
-            1 if surges && !(stops_first && cluster.starts_after_old_pod(workload)) => {
+            1 if surges && !(stops_first && (has_port && has_to_move || cluster.starts_after_old_pod(workload))) => {
                 replaced(cluster, workload, store, harm)
             }
             _ => continue,

@@ -1570,6 +1570,7 @@ fn no_sleep_is_run_in_a_part_that_is_built_without_one() {
 fn a_heading_may_say_that_its_file_is_out_of_use() {
     for (heading, severity) in [
         ("This file is kept for reference.", "info"),
+        ("REFERENCE ONLY. Not deployed.", "info"),
         ("DEPRECATED: no longer applied.", "info"),
         ("Use the others. This file is\n# retained for reference.", "info"),
         ("Once it had two pods. Kept for reference: their sizes.", "error"),
@@ -1702,4 +1703,14 @@ fn a_script_without_an_ending_may_be_in_any_folder() {
     let own = "          image: example/tide:3f2c1ab";
     assert!(is_blocked(&told(&[("Dockerfile", recipe), ("docker/scripts/run", LAST)], own)));
     assert!(!is_blocked(&told(&[("Dockerfile", recipe), ("docker/scripts/run", HANDS_OVER)], own)));
+}
+
+#[test]
+fn a_name_may_have_a_placeholder_of_the_heading_in_small_letters() {
+    let job = "apiVersion: batch/v1\nkind: Job\nmetadata: {name: import-tenant_id}\n\
+               spec: {template: {spec: {restartPolicy: Never, containers: [{name: import, image: 'tide/import:1'}]}}}\n";
+    for (heading, severity) in [("# Replace TENANT_ID first.\n", "info"), ("# It reads TENANT_ID_FILE.\n", "error")] {
+        let found = first_finding("object-rejected", &[("job.yaml", &format!("{heading}{job}"))]);
+        assert_eq!(found["severity"], severity, "{heading}");
+    }
 }

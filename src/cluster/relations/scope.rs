@@ -189,8 +189,11 @@ impl Scope {
         }
     }
 
-    /// A Namespace or a route that several files repeat says nothing, and a patch belongs to what it patches.
+    /// A Namespace or a route that several files repeat says nothing, and a patch belongs to what it patches. Workloads of
+    /// two kinds are one where each file has the Service of their name, too.
     fn find_variants(&mut self, objects: &[&Object], incomplete: &Ids) {
+        let services = objects.iter().filter(|it| matches!(it.body, Body::Service(_)));
+        let services: HashSet<_> = services.map(|it| (it.span.source, it.name())).collect();
         let mut seen = HashMap::with_capacity(objects.len());
         for (id, object) in (0..).zip(objects) {
             let tells = matches!(object.body, Body::Workload(_) | Body::Budget(_) | Body::Autoscaler(_));
@@ -199,12 +202,14 @@ impl Scope {
             }
             let Some(name) = object.metadata.name.known() else { continue };
             let folder = self.folder(object).map_or(u32::MAX, |folder| folder.id);
-            let key = (folder, object.group(), object.kind.as_str(), object.namespace(), name.as_str());
             let file = object.span.source;
-            let first = *seen.entry(key).or_insert(file);
-            if first != file {
-                self.variants.insert(folder);
-                self.alternatives.extend([first, file]);
+            let is_served = matches!(object.body, Body::Workload(_)) && services.contains(&(file, name.as_str()));
+            for kind in [Some((object.group(), object.kind.as_str()))].into_iter().chain(is_served.then_some(None)) {
+                let first = *seen.entry((folder, kind, object.namespace(), name.as_str())).or_insert(file);
+                if first != file {
+                    self.variants.insert(folder);
+                    self.alternatives.extend([first, file]);
+                }
             }
         }
     }

@@ -10,6 +10,7 @@ use crate::compose::kustomize::{FINDS_NOTHING, join, missing_path};
 use crate::finding::{Finding, Severity};
 use crate::lint::File;
 use crate::lint::file::classify::CUT_OUT;
+use crate::model::is_token;
 use crate::report::Diagnostic;
 use crate::rule::Group;
 use crate::source::{Source, folder_of};
@@ -52,6 +53,8 @@ pub(super) fn settle(diagnostics: &mut [Diagnostic], repositories: &Repositories
             format!("; unless {program} adds what it lacks")
         } else if is_of_form && is_for_airflow(diagnostic, &file.source.text) {
             "; Airflow reads this Pod, and changes it first".to_owned()
+        } else if let Some(token) = token_in_name(diagnostic, &file.source) {
+            format!("; unless it is filled in, as `{token}` is")
         } else if is_of_form && is_cut() {
             format!("; `{CUT_OUT}` says that this is a copy from which something was cut")
         } else if *past_charts.entry(location).or_insert_with(|| is_past_chart(&file.source, repositories)) {
@@ -113,6 +116,17 @@ fn completer(diagnostic: &Diagnostic, file: &File) -> Option<&'static str> {
     BY_PATH.iter().find(|(path, _)| file.source.location().contains(path)).or_else(by_name).map(|(_, program)| *program)
 }
 
+/// The placeholder of a file's heading that a refused name has in small letters: `TENANT_ID` for `import-tenant_id`.
+fn token_in_name(diagnostic: &Diagnostic, source: &Source) -> Option<String> {
+    let is_refused = diagnostic.rule.id == "object-rejected" && diagnostic.built.is_none();
+    let name = &diagnostic.object.as_ref().filter(|_| is_refused)?.name;
+    source.text.get(diagnostic.finding.span.bytes()).filter(|written| written.contains(name.as_str()))?;
+    let heading = source.text.lines().take_while(|line| line.starts_with('#'));
+    let mut words = heading.flat_map(|line| line.split(|it: char| !it.is_alphanumeric() && it != '_'));
+    let is_part = |word: &&str| is_token(word) && name.split('-').any(|part| part.eq_ignore_ascii_case(word));
+    words.find(is_part).map(str::to_owned)
+}
+
 /// Whether a finding is in the Pod from which Airflow makes those of its tasks. It drops the fields that it does not know.
 /// Source: <https://airflow.apache.org/docs/apache-airflow-providers-cncf-kubernetes/stable/kubernetes_executor.html>
 fn is_for_airflow(diagnostic: &Diagnostic, text: &str) -> bool {
@@ -160,10 +174,12 @@ fn readme_title(folder: &str, repositories: &Repositories) -> Option<String> {
 fn is_shelved(text: &str) -> bool {
     const OPENING: usize = 16;
     const SAYS: &[&str] = &[
+        "for reference only",
         "kept for reference",
         "no longer applied",
         "no longer deployed",
         "not currently applied",
+        "reference only",
         "retained for reference",
     ];
     let lines = text.lines().take(OPENING).map_while(|line| line.strip_prefix('#')).map(str::trim);
