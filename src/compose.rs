@@ -34,8 +34,8 @@ pub struct Rendering {
     pub is_amended: bool,
     /// Whether values that it lacks may have another number of pods, or another budget.
     pub is_uncounted: bool,
-    /// What else these may decide.
-    pub undecided: Vec<helm::Matter>,
+    /// The keys at which these decide something else.
+    pub undecided: Vec<helm::Decider>,
     /// The objects as YAML documents, those left out that no rule can ask for.
     pub text: String,
     /// The path at which a kustomization asks for it, if it is a part of one; see [`kustomize::chart_path`].

@@ -32,6 +32,7 @@ pub(super) fn in_repository(top: &Path, files: &[PathBuf]) -> Arc<[Installer]> {
     files.dedup();
     let of_file = |file: &PathBuf| {
         let path = slashes(file.strip_prefix(top).ok()?).into_owned();
+        (!path.split('/').any(|folder| ["example", "examples"].contains(&folder))).then_some(())?;
         let calls = match file.extension()?.to_str()? {
             "tf" => terraform::calls(&read(file)?, folder_of(&path)),
             "yaml" | "yml" => steps::calls(&read(file)?, folder_of(&path)),

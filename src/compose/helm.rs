@@ -56,7 +56,7 @@ pub use inline::{Inline, Set};
 pub use keys::first;
 pub(crate) use marks::prints_definition;
 pub use marks::{Marked, mark, mark_with_ingredients};
-pub use matters::Matter;
+pub use matters::{Decider, Matter};
 pub use place::{Chart, Dependency, Instance, TemplateFile, VALUES, ValuesFile, place};
 pub(crate) use recipe::depends_on;
 pub use recipe::{is_deprecated, is_published, is_recipe, oldest_kubernetes};

@@ -22,6 +22,7 @@ mod shared;
 mod switches;
 mod templates;
 mod transformed;
+mod undecided;
 mod variants;
 mod versions;
 

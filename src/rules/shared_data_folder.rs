@@ -36,7 +36,10 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         let is_held = |need| matches!(need, Need::Claim(held) if cluster.doubt_about(workload, held).is_none());
         // Two pods with one port of their node never meet there.
         let has_port = obstacles.iter().any(|obstacle| matches!(obstacle.need, Need::HostPort(_)));
-        let harm = if has_port && has_to_move {
+        let takes_turns = has_port && (has_to_move || cluster.is_kept_on_one_node(workload));
+        let harm = if has_port && cluster.is_kept_on_one_node(workload) {
+            "it waits for the port of their node, and the update never ends"
+        } else if has_port && has_to_move {
             "it waits for the port on the same node and for the volume on another, and the update never ends"
         } else if has_port && store.is_on_node() {
             "on the same node it waits for the port, on another node it begins with an empty data folder"
@@ -55,7 +58,7 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         };
         let finding = match pods {
             2.. => several(workload, store, pods, scaled.is_some()),
-            1 if surges && !(stops_first && (has_port && has_to_move || cluster.starts_after_old_pod(workload))) => {
+            1 if surges && !(stops_first && (takes_turns || cluster.starts_after_old_pod(workload))) => {
                 replaced(cluster, workload, store, harm)
             }
             _ => continue,

@@ -124,7 +124,6 @@ fn a_dockerfile_says_that_a_shell_is_process_1() {
     // Whoever else has one, this one is called alike.
     let two = [("tide/Dockerfile", shell_form), ("ebb/Dockerfile", "FROM debian\nCOPY . .\nCMD [\"ebb\"]\n")];
     assert!(is_blocked(&told(&two, tide)));
-    assert!(is_blocked(&told(&[(".docker/Dockerfile", shell_form)], tide)));
 }
 
 #[test]
@@ -1689,12 +1688,13 @@ fn the_way_around_a_package_manager_works() {
 #[test]
 fn an_image_may_end_in_what_its_dockerfile_builds() {
     let (blocks, other) = ("FROM python:3.13-slim\nCOPY . .\nCMD bin/tide | tee log\n", "FROM debian\nCMD [\"ebb\"]\n");
-    let files = [("web/dockerfile", blocks), ("jobs/Dockerfile", other)];
+    let origin = "[remote \"origin\"]\n\turl = https://git.example.com/harbour/tides-app.git\n";
+    let files = [("web/dockerfile", blocks), ("jobs/Dockerfile", other), (".git/HEAD", ""), (".git/config", origin)];
     let own = "          image: harbour.azurecr.io/tides-web:1.4";
     assert!(is_blocked(&told(&files, own)));
     let second = deployment(&own.replace("tides", "ebb")).replace("tide", "ebb");
-    assert!(!is_blocked(&told(&[files[0], files[1], ("k8s/ebb.yaml", &second)], own)));
-    assert!(!is_blocked(&told(&files, "          image: harbour/tides-web:1.4")));
+    assert!(!is_blocked(&told(&[&files[..], &[("k8s/ebb.yaml", &second)]].concat(), own)));
+    assert!(!is_blocked(&told(&files, "          image: harbour.azurecr.io/mirror/kafka-web:1.4")));
 }
 
 #[test]

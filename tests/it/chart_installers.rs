@@ -32,6 +32,7 @@ fn terraform_gives_values_in_files_texts_objects_and_one_by_one() {
         ("values = [yamlencode({ web = { \"replicas\" : local.pods } })]", "info"),
         ("values = [yamlencode({ web = { replicas = 1 } })]", "error"),
         ("values = var.values", "error"),
+        ("values = [yamlencode({ web = { replicas = 3 } }), file(\"../charts/web/values.yaml\")]", "error"),
         ("set {\n  name = \"web.replicas\"\n  value = \"2\"\n}", "info"),
         ("set = [{ name = \"web.replicas\", value = var.pods }]", "info"),
         ("set = [{ name = \"web.replicas\", value = 1 }]\nvalues = [file(\"three.yaml\")]", "error"),
@@ -49,6 +50,7 @@ fn each_release_of_terraform_counts_but_for_examples_and_modules_for_any_chart()
     beside(&[("infra/main.tf", &three), ("example/main.tf", &release(""))], "info");
     let any = "resource \"helm_release\" \"any\" {\n  chart = var.chart\n}\n";
     beside(&[("infra/main.tf", &three), ("modules/main.tf", any)], "info");
+    beside(&[("infra/main.tf", &three), ("edge/main.tf", &release("").replace("/web", "/${each.key}"))], "error");
 }
 
 #[test]
@@ -91,10 +93,11 @@ fn tasks_of_ansible_and_steps_of_pipelines_give_values() {
 fn values_that_are_not_rendered_may_decide_what_a_rule_is_about() {
     let helmfile = "releases: [{name: web, chart: ./web, values: [live.yaml.gotmpl]}]\n";
     let (steady, rolling) =
-        ("tag: {{ .Values.tag }}\nstrategy: {type: Recreate}\n", "strategy:\n  type: RollingUpdate\n");
+        ("tag: {{ .Values.tag }}\nstrategy:\n  type: 'Recreate'\n", "strategy:\n  type: RollingUpdate\n");
     for (installer, values, severity) in [
         (("helmfile.yaml", helmfile), steady, "error"),
         (("helmfile.yaml", helmfile), rolling, "info"),
+        (("helmfile.yaml", helmfile), "cache:\n  strategy:\n    type: RollingUpdate\n", "error"),
         (("up.sh", "helm upgrade web ./web -f live.yaml.gotmpl\n"), steady, "error"),
         (("up.sh", "helm upgrade web ./web -f live.yaml.gotmpl\n"), rolling, "info"),
         (("up.sh", "helm upgrade web ./web --set strategy.type=Recreate\n"), "", "error"),
@@ -102,7 +105,7 @@ fn values_that_are_not_rendered_may_decide_what_a_rule_is_about() {
     ] {
         let Some((project, write)) = begin_chart("web") else { return };
         write(".git/HEAD", "");
-        write("web/values.yaml", "strategy: {type: Recreate}\n");
+        write("web/values.yaml", "strategy:\n  type: Recreate\n");
         write("web/templates/web.yaml", &served("  replicas: 3\n  strategy: {{ toJson .Values.strategy }}\n"));
         write("live.yaml.gotmpl", values);
         write(installer.0, installer.1);

@@ -18,7 +18,7 @@ use crate::cli::paths::{in_common, name_of, physical_file, shown, slashes};
 use crate::cli::terminal;
 use crate::cluster::is_kustomization;
 use crate::compose::Open;
-use crate::compose::helm::{self, Inline, Kept, Matter, Release, Start, ValuesFile, Way};
+use crate::compose::helm::{self, Decider, Inline, Kept, Release, Start, ValuesFile, Way};
 use crate::compose::kustomize::{FILE_NAMES, chart_path};
 use crate::config::{ChartValues, Settings};
 use crate::lint::File;
@@ -43,8 +43,8 @@ pub(super) struct Given {
     pub(super) is_amended: bool,
     /// Whether these may have another number of pods, or another budget.
     pub(super) is_uncounted: bool,
-    /// What else these may decide.
-    pub(super) undecided: Vec<Matter>,
+    /// The keys at which these decide something else.
+    pub(super) undecided: Vec<Decider>,
     /// Other orders with the same values, which are not rendered again.
     pub(super) twins: Vec<Order>,
     /// Whether it is one of too many to render, so that no fix is proven for it.
@@ -399,7 +399,7 @@ fn given(
     let own = layout.folder.join("values.yaml");
     for file in release.templated.iter().filter_map(find) {
         let [values, own] = [&file, &own].map(|file| read.read(file).unwrap_or_default());
-        given.undecided.extend(Matter::all_changed(&values, &own));
+        given.undecided.extend(Decider::all_in(&values, &own));
     }
     for way in release.files {
         if let Some(file) = find(&way) {

@@ -28,8 +28,8 @@ pub(super) enum Seen<'w> {
     Unreadable(ignore::Error),
 }
 
-/// What hidden folders with manifests or Dockerfiles are called after.
-const KEEPERS: &[&str] = &["k8s", "kube", "deploy", "manifest", "gitops", "helm", "argocd", "flux", "docker"];
+/// What hidden folders with manifests are called after.
+const KEEPERS: [&str; 8] = ["k8s", "kube", "deploy", "manifest", "gitops", "helm", "argocd", "flux"];
 
 /// Walks through a folder and the folders in it, except those that were walked before, and tells of the files that count.
 /// Of hidden ones only those folders do whose names promise manifests, such as `.k8s`. In no particular order: two threads

@@ -2,7 +2,7 @@
 
 use super::{from_top, set_all, set_text};
 use crate::cluster::is_for_users;
-use crate::compose::helm::{Call, without_variables};
+use crate::compose::helm::{Call, VARIABLE, without_variables};
 use crate::source::{SourceId, folder_of};
 use crate::yaml::{self, Node, Value};
 
@@ -78,14 +78,16 @@ fn call(step: Node<'_>, keys: &Keys, folder: &str) -> Option<Call> {
     let files = at(keys.files).flat_map(|files| files.items().chain([files])).filter_map(Node::as_str);
     call.files.splice(..0, files.flat_map(pieces).map(path));
     for values in at(keys.values) {
-        add_values(values, &mut call.sets);
+        add_values(values, &mut call);
     }
     Some(call)
 }
 
-/// Takes a mapping, a list of `value: key=value`, or a text with `key=value` or `key:value` for each.
-fn add_values(values: Node<'_>, sets: &mut Vec<String>) {
+/// Takes a mapping, a list of `value: key=value`, or a text with `key=value` or `key:value` for each. An expression for all
+/// of them is a file that nobody knows.
+fn add_values(values: Node<'_>, Call { files, sets, .. }: &mut Call) {
     match values.value() {
+        Value::Str(text) if text.starts_with(['{', '$']) => files.push(VARIABLE.to_owned()),
         Value::Mapping => set_all("", values, sets),
         Value::Str(text) if text.contains(": ") => set_text(text, sets),
         _ => {

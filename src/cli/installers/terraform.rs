@@ -12,7 +12,8 @@ const SETTERS: [&str; 3] = ["set", "set_sensitive", "set_wo"];
 
 /// The releases in a file of the module in a folder.
 pub(super) fn calls(text: &str, folder: &str) -> Vec<Call> {
-    let body: Option<Body> = text.contains("helm_release").then(|| text.parse().ok()).flatten();
+    let body: Option<Body> =
+        text.contains("helm_release").then(|| text.trim_start_matches('\u{FEFF}').parse().ok()).flatten();
     let resources = body.iter().flat_map(|body| body.get_blocks("resource"));
     let releases = resources.filter(|block| block.has_labels(&["helm_release"]));
     releases.filter_map(|block| Some(from_top(call(block)?, folder))).collect()
@@ -48,7 +49,11 @@ fn call(Block { body, .. }: &Block) -> Option<Call> {
 fn add_values(values: &Expression, call: &mut Call) {
     let function = values.as_func_call().and_then(|it| Some((it.name.name.as_str(), it.args.get(0)?)));
     match (function, values) {
-        (Some(("file" | "templatefile", path)), _) => call.files.push(text_of(path)),
+        (Some(("file" | "templatefile", path)), _) => {
+            // It wins over these, which would win over it on a command line.
+            call.sets.clear();
+            call.files.push(text_of(path));
+        }
         (Some(("jsonencode" | "yamlencode", Expression::Object(all))), _) => set_object("", all, &mut call.sets),
         (_, Expression::String(_) | Expression::HeredocTemplate(_)) => set_text(&text_of(values), &mut call.sets),
         (_, Expression::StringTemplate(template))

@@ -55,11 +55,12 @@ impl Cluster<'_> {
     pub fn may_stop_helper(&self, container: ContainerRef<'_>, stop: &StopAction) -> bool {
         const OF_SERVERS: &[&str] =
             &[".jar", "beam", "caddy", "openresty", "php", "python", "ruby", "runserver", "tomcat", "uwsgi"];
+        const OF_SYSTEMS: &[&str] = &["maria", "mongo", "mysql", "postgres", "rabbitmq", "redis", "supervisor"];
         const BY_NAME: &[&str] = &["killall", "pkill", "service", "systemctl"];
         let mut words = stop.command.split_whitespace();
         let is_by_name = words.next().is_some_and(|it| BY_NAME.iter().any(|name| it.ends_with(name)));
         let is_tied = |name: &str| {
-            RUNTIMES.iter().chain(OF_SERVERS).any(|known| name.contains(known))
+            RUNTIMES.iter().chain(OF_SERVERS).chain(OF_SYSTEMS).any(|known| name.contains(known))
                 || name.split('.').next() == Some("server")
                 || is_there_for(container.container, name)
                 || name.contains(container.name())

@@ -103,9 +103,14 @@ impl Cluster<'_> {
                 && !container.ports.is_empty()
                 && container.ports.iter().all(|it| it.port.known().is_some_and(|port| *port != 80))
         };
-        self.is_chart
-            && container.image().is_some_and(|it| it.starts_with(':') || it.starts_with("nginx:") && is_no_nginx())
-            && self.containers(container.workload).count() == 1
+        // Several without a command start different programs, so they are different images.
+        let is_one_image = || {
+            let all = self.all_workloads().flat_map(|it| self.containers(it));
+            let open = all.filter(|it| it.image().is_some_and(|it| it.starts_with(':')));
+            open.filter(|it| it.words().next().is_none()).nth(1).is_none()
+        };
+        let is_open = |it: &str| it.starts_with(':') && is_one_image() || it.starts_with("nginx:") && is_no_nginx();
+        self.is_chart && container.image().is_some_and(is_open) && self.containers(container.workload).count() == 1
     }
 
     /// The Dockerfile of the repository that the image of a container is certainly built from, with its path. SIGTERM stops
@@ -215,7 +220,7 @@ impl Cluster<'_> {
         match (named.next(), named.next(), recipes.as_slice()) {
             (Some((path, _)), None, _) if is_own => Some(path),
             (None, _, [(path, _)]) if self.is_built_here(image) && self.is_only_image(image) => Some(path),
-            (None, ..) if self.is_built_here(image) => {
+            (None, ..) if self.is_built_here(image) && shares_word(image.name, &repository.name) => {
                 let mut fitting = recipes.iter().filter(|(_, title)| ends_in(image.name, title));
                 let (path, title) = fitting.next().filter(|_| fitting.next().is_none())?;
                 let mut others = self.own_names().iter().filter(|name| !name.eq_ignore_ascii_case(image.name));
@@ -306,6 +311,13 @@ fn part_of<'i>(image: &Image<'i>, repository: &Repository) -> Option<&'i str> {
 /// Whether the name of an image ends in what a Dockerfile builds: `shop-api`.
 fn ends_in(image: &str, title: &str) -> bool {
     image.strip_suffix(title).is_some_and(|rest| rest.ends_with(['-', '_']))
+}
+
+/// Whether the name of an image has a word of a project's in front of its last one. A private registry has copies of what
+/// others have published, too.
+fn shares_word(image: &str, project: &str) -> bool {
+    let mut words = image.rsplit(['-', '_']).skip(1);
+    words.any(|word| project.split(['-', '_']).any(|it| it.eq_ignore_ascii_case(word)))
 }
 
 /// Whether each word of an image's name, and of whose it is, is one of the project's name or of what it builds:

@@ -69,7 +69,7 @@ impl Call {
 
     /// Whether a script installs something by it, and not only for a test.
     pub(crate) fn deploys_from(&self, script: &str) -> bool {
-        const TRIALS: &[&str] = &["e2e", "example", "examples", "kind", "molecule", "test", "tests"];
+        const TRIALS: &[&str] = &["e2e", "kind", "molecule", "test", "tests"];
         self.installs && !script.split(['/', '-', '_', '.']).any(|word| TRIALS.contains(&word))
     }
 

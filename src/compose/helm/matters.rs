@@ -1,4 +1,4 @@
-//! What values that are not rendered may decide, as far as the names of their keys tell.
+//! What values that are not rendered may decide, as far as their keys tell.
 
 use crate::yaml::indentation;
 
@@ -13,69 +13,93 @@ pub enum Matter {
     Readiness,
     /// Whether its data are on a claim.
     Storage,
-    /// Whether there is a PodDisruptionBudget.
-    Budget,
 }
 
-impl Matter {
-    const ALL: [Self; 5] = [Self::Update, Self::Hook, Self::Readiness, Self::Storage, Self::Budget];
+/// For each, how its keys end, and what has to stand at or below them to decide it; in small letters.
+const WORDS: &[(Matter, &[&str], &[&str])] = &[
+    (Matter::Update, &["strategy", "strategytype"], &["recreate", "rollingupdate"]),
+    (Matter::Hook, &["lifecycle", "lifecyclehooks", "prestop"], &["enabled", "exec", "httpget", "sleep"]),
+    (Matter::Readiness, &["readiness", "readinessprobe"], &["enabled", "exec", "grpc", "httpget", "tcpsocket"]),
+    (Matter::Storage, &["persistence"], &["enabled", "existingclaim"]),
+];
 
-    /// Those about which some values say something else than a chart's own. They may be a template.
-    pub fn all_changed(values: &str, own: &str) -> impl Iterator<Item = Self> {
-        Self::ALL.into_iter().filter(move |matter| matter.is_changed(values, own))
+/// A key at which some values decide a matter otherwise than a chart's own.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Decider {
+    /// What it is about.
+    pub matter: Matter,
+    /// Its path, as a template has it behind `.Values.`.
+    pub key: String,
+}
+
+impl Decider {
+    /// Those of a text with values, which may be a template.
+    pub fn all_in(values: &str, own: &str) -> Vec<Self> {
+        Self::among(entries(values), own)
     }
 
-    /// Whether it is one of them.
-    pub(crate) fn is_changed(self, values: &str, own: &str) -> bool {
-        let own = self.lines_in(own);
-        self.lines_in(values).iter().any(|line| !own.contains(line))
+    /// Those among paths with their values.
+    pub(crate) fn among<'v>(given: impl IntoIterator<Item = (String, &'v str)>, own: &str) -> Vec<Self> {
+        let deciders = given.into_iter().filter_map(|(path, value)| Some((Self::of(&path, value)?, (path, value))));
+        let own = std::cell::LazyCell::new(|| entries(own));
+        deciders.filter(|(_, entry)| !own.contains(entry)).map(|(decider, _)| decider).collect()
     }
 
-    /// Whether a key is about it, or a path of keys.
-    pub(crate) fn is_at(self, key: &str) -> bool {
-        let words: &[&str] = match self {
-            Self::Update => &["strategy"],
-            Self::Hook => &["lifecycle", "prestop"],
-            Self::Readiness => &["readiness"],
-            Self::Storage => &["persist"],
-            Self::Budget => &["disruptionbudget", "pdb"],
-        };
-        // A key in capitals is a variable of the program.
-        let key = Some(key).filter(|key| key.contains(char::is_lowercase)).map_or_default(str::to_lowercase);
-        words.iter().any(|word| key.contains(word))
+    fn of(path: &str, value: &str) -> Option<Self> {
+        let mut ends = path.match_indices('.').map(|(at, _)| at).chain([path.len()]);
+        ends.find_map(|end| {
+            let (key, below) = path.split_at_checked(end)?;
+            let name = key.to_lowercase();
+            let (matter, _, signs) = WORDS.iter().find(|(_, ends, _)| ends.iter().any(|end| name.ends_with(end)))?;
+            let said = format!("{below} {value}").to_lowercase();
+            let is_computed = below.is_empty() && (value.contains('$') || value.contains("{{"));
+            let decides =
+                is_computed || signs.iter().any(|sign| said.contains(sign)) && !["", "false"].contains(&value);
+            decides.then(|| Self { matter: *matter, key: key.to_owned() })
+        })
     }
 
-    /// The lines of such keys and those below them, without comments and the blanks around them.
-    fn lines_in(self, values: &str) -> Vec<&str> {
-        let mut within = None;
-        let is_its = |line: &&str| {
-            let depth = indentation(line);
-            within.take_if(|outer| depth <= *outer);
-            if within.is_none() && line.split_once(':').is_some_and(|(key, _)| self.is_at(key)) {
-                within = Some(depth);
-            }
-            within.is_some()
-        };
-        let lines = values.lines().map(|line| line.split(" #").next().unwrap_or(line));
-        let lines = lines.filter(|line| line.trim_start().starts_with(|first| first != '#'));
-        lines.filter(is_its).map(str::trim).collect()
+    /// Whether a template reads it.
+    pub(crate) fn is_read_by(&self, template: &str) -> bool {
+        let path = format!(".Values.{}", self.key);
+        template.split(&path).skip(1).any(|rest| !rest.starts_with(char::is_alphanumeric))
     }
+}
+
+/// What each line of some values says, with the path of its key. A template is no YAML, so this goes by the indentation.
+fn entries(values: &str) -> Vec<(String, &str)> {
+    /// No chart nests its keys deeper.
+    const DEEPEST: usize = 16;
+    let mut above: Vec<(usize, &str)> = Vec::new();
+    let lines = values.lines().map(|line| line.split(" #").next().unwrap_or(line));
+    let lines = lines.filter(|line| line.trim_start().starts_with(|first| first != '#'));
+    let entries = lines.map(|line| {
+        let (depth, line) = (indentation(line), line.trim());
+        above.retain(|(outer, _)| *outer < depth || *outer == depth && line.starts_with('-'));
+        let entry = line.split_once(':').filter(|(key, _)| !key.contains(' ') && above.len() < DEEPEST);
+        above.extend(entry.map(|(key, _)| (depth, key)));
+        let path = above.iter().map(|(_, key)| *key).collect::<Vec<_>>().join(".");
+        (path, entry.map_or(line, |(_, value)| value).trim_matches([' ', '"', '\'']))
+    });
+    entries.collect()
 }
 
 #[cfg(test)]
 mod tests {
-    use super::Matter;
+    use super::Decider;
 
     #[test]
-    fn only_what_differs_below_such_a_key_counts() {
-        let own = "updateStrategy:\n  type: RollingUpdate # or Recreate\npdb:\n  enabled: false\ntag: 1\n";
-        let changed = |values: &str| Matter::all_changed(values, own).collect::<Vec<_>>();
-        assert_eq!(changed(&own.replace("tag: 1", "tag: 2").replace(" # or Recreate", "")), []);
-        assert_eq!(changed("# lifecycle: {}\nenv:\n  CACHE_STRATEGY: none\n"), []);
-        assert_eq!(changed("updateStrategy:\n\n  type: Recreate\n"), [Matter::Update]);
-        assert_eq!(
-            changed("pdb: {{ .Values.pdb | toYaml }}\nweb:\n  preStop: [sleep]\n"),
-            [Matter::Hook, Matter::Budget]
-        );
+    fn only_what_differs_and_decides_counts() {
+        let own = "updateStrategy:\n  type: Recreate # for one volume\npersistence:\n  enabled: false\n";
+        for (values, keys) in [
+            ("updateStrategy:\n  type: \"Recreate\"\npersistence:\n  enabled: false\n  size: 2Gi\n", ""),
+            ("# lifecycle: {exec: {}}\nauth:\n  strategy: oidc\n", ""),
+            ("readinessProbe:\n  periodSeconds: 5\n", ""),
+            ("updateStrategy:\n\n  type: RollingUpdate\n", "updateStrategy"),
+            ("persistence: {{ .Values.disk | toYaml }}\nweb:\n  preStop:\n  - sleep\n", "persistence web.preStop"),
+        ] {
+            let found: Vec<String> = Decider::all_in(values, own).into_iter().map(|it| it.key).collect();
+            assert_eq!(found.join(" "), keys, "{values}");
+        }
     }
 }

@@ -5,10 +5,10 @@ use std::cell::LazyCell;
 use foldhash::{HashMap, HashSet};
 
 use super::installs::{is_installed, takes_defaults};
-use super::{Instance, scripts};
+use super::{Instance, scripts, undecided};
 use crate::cluster::{Cluster, Purpose, is_for_users};
 use crate::compose::Rendering;
-use crate::compose::helm::{Matter, is_recipe};
+use crate::compose::helm::is_recipe;
 use crate::finding::Severity;
 use crate::lint::Project;
 use crate::lint::project::Found;
@@ -18,25 +18,6 @@ use crate::source::SourceId;
 
 /// The rule that names a number of pods, and holds with any other.
 const NAMES_REPLICAS: &str = "replicas-fight-autoscaler";
-
-/// The rules whose findings other values may end, each with what these would be about.
-const MATTERS: &[(&str, Matter)] = &[
-    ("antiaffinity-blocks-surge", Matter::Update),
-    ("database-without-volume", Matter::Storage),
-    ("device-blocks-surge", Matter::Update),
-    ("hostport-blocks-surge", Matter::Update),
-    ("missing-pdb", Matter::Budget),
-    ("missing-prestop-delay", Matter::Hook),
-    ("missing-readiness-probe", Matter::Readiness),
-    ("recreate-downtime", Matter::Update),
-    ("rollout-drops-all-pods", Matter::Update),
-    ("rwo-volume-blocks-surge", Matter::Update),
-];
-
-/// That of a finding.
-pub(super) fn matter_of(it: &Instance) -> Option<Matter> {
-    MATTERS.iter().find(|(rule, _)| *rule == it.found.0.id).map(|(_, matter)| *matter)
-}
 
 /// Makes infos of what is only found with these. Errors stay where somebody may still install it so.
 pub(super) fn settle(found: &mut [Instance], worlds: &[&World], project: &Project<'_>) {
@@ -52,13 +33,8 @@ pub(super) fn settle(found: &mut [Instance], worlds: &[&World], project: &Projec
     let mut idle: HashMap<&str, Severity> = HashMap::default();
     // Those whose numbers of pods may be nobody's.
     let mut uncounted: HashSet<&str> = HashSet::default();
-    // What each release of a name leaves to values that are not rendered.
-    let mut undecided: HashMap<&str, Vec<Matter>> = HashMap::default();
     for (recipe, all) in &by_recipe {
-        for release in all.iter().filter(|it| it.is_chart && !it.awaits_values || !it.applied_by().is_empty()) {
-            let shared = undecided.entry(&release.name).or_insert_with(|| release.undecided.clone());
-            shared.retain(|matter| release.undecided.contains(matter));
-        }
+        undecided::settle(found, all, project);
         let goes_by_namespace = |it: &Rendering| {
             !it.orders.is_empty()
                 && it.templates.iter().filter_map(|id| file(*id)?.whole_text()).any(counts_by_namespace)
@@ -112,7 +88,6 @@ pub(super) fn settle(found: &mut [Instance], worlds: &[&World], project: &Projec
         let is_idle = |name: &str| {
             idle.get(name).is_some_and(|most| it.severity() <= *most)
                 || uncounted.contains(name) && it.goes_with_more_pods
-                || undecided.get(name).zip(matter_of(it)).is_some_and(|(all, matter)| all.contains(&matter))
         };
         if it.built.roots.iter().all(|root| is_idle(&root.name)) {
             it.found.1.severity = Some(Severity::Info);

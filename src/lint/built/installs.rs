@@ -3,7 +3,7 @@
 use std::path::Path;
 
 use crate::cluster::{Installer, Repositories};
-use crate::compose::helm::{Call, Matter, VARIABLE, counts_pods, is_recipe};
+use crate::compose::helm::{Call, Decider, VARIABLE, counts_pods, is_recipe};
 use crate::lint::File;
 use crate::source::{Source, SourceId, folder_of, to_u32};
 use crate::yaml;
@@ -24,11 +24,11 @@ impl Given<'_> {
         Some(if value.contains(['$', '{']) { VARIABLE.to_owned() } else { value })
     }
 
-    /// Whether they say something else about a matter than the chart's own.
-    pub(super) fn change(&self, matter: Matter, own: &str) -> bool {
-        let mut sets = self.call.sets.iter().filter_map(|set| set.split_once('='));
-        sets.any(|(key, value)| matter.is_at(key) && value_in(own, key).is_none_or(|it| it != value))
-            || self.files.iter().any(|values| matter.is_changed(values, own))
+    /// The keys at which they decide something otherwise than the chart's own.
+    pub(super) fn deciders(&self, own: &str) -> Vec<Decider> {
+        let sets = self.call.sets.iter().filter_map(|set| set.split_once('='));
+        let of_files = self.files.iter().flat_map(|values| Decider::all_in(values, own));
+        of_files.chain(Decider::among(sets.map(|(key, value)| (key.to_owned(), value)), own)).collect()
     }
 }
 
@@ -82,18 +82,20 @@ struct Install {
 
 /// All that may be for the chart of a `Chart.yaml`.
 fn installs(recipe: &Source, repositories: &Repositories) -> Vec<Install> {
+    let chart = folder_of(recipe.within_project());
     let install = |file: &str, call: Call| {
-        let paths = call.files_for(folder_of(recipe.within_project()), folder_of(file));
+        let paths = call.files_for(chart, folder_of(file));
         call.deploys_from(file).then(|| Install { file: file.to_owned(), call, paths })
     };
     let mut all = Vec::new();
     for command in repositories.commands_above(recipe.location()).iter().flat_map(|commands| commands.iter()) {
         all.extend(Call::all_in(&command.line).into_iter().filter_map(|call| install(&command.file, call)));
     }
-    // A module or a role that takes any chart tells nothing of this one.
     let installers = (repositories.installers)(recipe.location());
     let of_tools = installers.iter().filter_map(|Installer { file, call }| install(file, call.clone()));
-    all.extend(of_tools.filter(|it| it.paths.is_some()));
+    // A module or a role that takes a chart from anywhere tells nothing of this one.
+    let any_beside = format!("{}/{VARIABLE}", folder_of(chart));
+    all.extend(of_tools.filter(|it| it.paths.is_some() || it.call.chart == any_beside));
     if all.iter().any(|it| it.paths.is_some() && !it.call.may_be_trial) {
         all.retain(|it| !it.call.may_be_trial);
     }

@@ -2,8 +2,9 @@
 
 use std::cmp::Ordering;
 
-use super::defaults::{matter_of, values_of};
+use super::defaults::values_of;
 use super::installs::{Given, changer_of, value_in};
+use super::undecided::Question;
 use super::{Instance, keys};
 use crate::cluster::Repositories;
 use crate::compose::helm::{VARIABLE, counts_pods, values_in};
@@ -51,8 +52,8 @@ fn mind_other_values<'p>(
     repositories: &Repositories,
     project: &'p Project<'_>,
 ) -> Option<()> {
-    let (matter, is_error) = (matter_of(it), it.severity() == Severity::Error);
-    (matter.is_some() || is_error).then_some(())?;
+    let (question, is_error) = (Question::of(it, project), it.severity() == Severity::Error);
+    (question.is_some() || is_error).then_some(())?;
     let own = repositories.text_of(&format!("{}/values.yaml", folder_of(recipe.source.location())))?;
     let lines = places(it, project).into_iter().filter_map(|(place, text)| text.get(place.bytes()));
     let number = |text: String| text.parse::<u32>().ok();
@@ -64,12 +65,12 @@ fn mind_other_values<'p>(
         lines.filter(|it| !it.trim().contains('\n')).flat_map(|line| values_in(line).map(move |key| (line, key)));
     let defaults: Vec<_> = keys.filter(|_| is_error).filter_map(default).collect();
     let is_change = |given: &Given<'_>| {
-        matter.is_some_and(|matter| given.change(matter, &own))
+        question.as_ref().is_some_and(|it| it.decider(&given.deciders(&own)).is_some())
             || defaults.iter().any(|(line, key, own)| {
                 given.value(key).is_some_and(|it| number(it).is_none_or(|it| may_help(line, it.cmp(own))))
             })
     };
-    (matter.is_some() || !defaults.is_empty()).then(|| mind_scripts(it, is_change, recipe, repositories, project))?
+    (question.is_some() || !defaults.is_empty()).then(|| mind_scripts(it, is_change, recipe, repositories, project))?
 }
 
 /// Whether a number that is higher or lower may mend what is wrong with a line.
