@@ -1020,10 +1020,12 @@ fn an_image_that_a_chart_leaves_open_is_built_by_the_only_dockerfile() {
     let Some((project, write)) = begin_chart("chart") else { return };
     write(".git/HEAD", "");
     write("Dockerfile", "FROM python:3.13-slim\nCOPY . .\nCMD bin/web | tee log\n");
-    write("chart/values.yaml", "image: {repository: null, tag: null}\n");
     write(
         "chart/templates/web.yaml",
         &WEB.replace("example/web:1", "'{{ .Values.image.repository }}:{{ .Values.image.tag }}'"),
     );
-    advises(&project, "shell-wrapper-blocks-sigterm", "in `Dockerfile`, line 3");
+    for values in ["image: {repository: null, tag: null}\n", "level: info\n"] {
+        write("chart/values.yaml", values);
+        advises(&project, "shell-wrapper-blocks-sigterm", "in `Dockerfile`, line 3");
+    }
 }

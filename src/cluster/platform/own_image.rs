@@ -103,14 +103,16 @@ impl Cluster<'_> {
                 && !container.ports.is_empty()
                 && container.ports.iter().all(|it| it.port.known().is_some_and(|port| *port != 80))
         };
+        let is_open = |it: &ContainerRef<'_>| it.image_or_pattern().is_some_and(|it| it.starts_with([':', '_']));
         // Several without a command start different programs, so they are different images.
         let is_one_image = || {
             let all = self.all_workloads().flat_map(|it| self.containers(it));
-            let open = all.filter(|it| it.image().is_some_and(|it| it.starts_with(':')));
-            open.filter(|it| it.words().next().is_none()).nth(1).is_none()
+            all.filter(|it| is_open(it) && it.words().next().is_none()).nth(1).is_none()
         };
-        let is_open = |it: &str| it.starts_with(':') && is_one_image() || it.starts_with("nginx:") && is_no_nginx();
-        self.is_chart && container.image().is_some_and(is_open) && self.containers(container.workload).count() == 1
+        let is_of_helm = || container.image().is_some_and(|it| it.starts_with("nginx:")) && is_no_nginx();
+        self.is_chart
+            && (is_open(&container) && is_one_image() || is_of_helm())
+            && self.containers(container.workload).count() == 1
     }
 
     /// The Dockerfile of the repository that the image of a container is certainly built from, with its path. SIGTERM stops
