@@ -705,3 +705,15 @@ fn a_copy_from_a_cluster_gets_no_fix() {
         assert_eq!((&finding["severity"], finding["fix"].is_object()), (&"info".into(), has_fix), "{finding}");
     }
 }
+
+#[test]
+fn a_budget_that_each_single_pod_gets_asks_for_no_second_one() {
+    let budget = "apiVersion: policy/v1\nkind: PodDisruptionBudget\nmetadata: {name: tide}\n\
+                  spec: {maxUnavailable: 1, selector: {matchLabels: {app: tide}}}\n";
+    let one = format!("{TIDE}---\n{budget}---\n").replace("example.com", "harbour.net");
+    for (names, severity) in [(&["ebb", "flood"][..], "warning"), (&["ebb", "flood", "neap"], "info")] {
+        let all: String = names.iter().map(|name| one.replace("tide", name)).collect();
+        let (_, out, _) = run(&project(&[("k8s/all.yaml", &all)]), &["--output-format", "concise"]);
+        assert_eq!(out.matches(&format!("{severity}[single-replica]")).count(), names.len(), "{out}");
+    }
+}

@@ -4,7 +4,7 @@ use super::demand::Demand;
 use super::purpose::{Purpose, is_for_users};
 use crate::cluster::platform::data::{CONSOLES, holds};
 use crate::cluster::platform::image::{Image, stands_aside};
-use crate::cluster::{Cluster, ContainerRef, Of, StrategyKind, WorkloadRef};
+use crate::cluster::{Cluster, ContainerRef, Distance, Of, StrategyKind, WorkloadRef};
 use crate::finding::{Finding, Subject};
 use crate::model::{Autoscaler, Budget, Container, Object, PodSpec, Route, Service, Storage, WorkloadKind};
 use crate::source::Span;
@@ -51,20 +51,30 @@ impl Cluster<'_> {
 
     /// The clearest sign that a workload of one pod is meant to have more. A way in from outside is none: who writes one
     /// pod behind it mostly means one. Neither is a strategy for updates, nor a budget that blocks: that is told by itself,
-    /// with a second pod as one way out. Nor is any budget beside `Recreate`, by which two never run.
+    /// with a second pod as one way out. Nor is any budget beside `Recreate`, by which two never run, or one
+    /// that several single pods get as a matter of course.
     pub fn wish_for_several(&self, subject: Subject) -> Option<Reliance> {
         let workload = self.workload(subject.object()?)?;
         let more = || if self.can_wait(workload) { None } else { self.sign_of_overlay(workload) };
         let says_nothing = |sign: &Reliance| {
             let is_it = |budget: Of<'_, Budget>| budget.object.title() == sign.place;
             self.blocking_budgets(workload).any(is_it)
-                || self.strategy_of(workload) == StrategyKind::Recreate && self.budgets_of(workload).any(is_it)
+                || self.budgets_of(workload).any(is_it)
+                    && (self.strategy_of(workload) == StrategyKind::Recreate || self.lets_single_pods_go(workload))
         };
         if self.may_be_away(workload) {
             None
         } else {
             self.own_sign(workload).filter(|sign| !says_nothing(sign)).or_else(more)
         }
+    }
+
+    /// Whether so many budgets beside a workload have one pod, and let it go, that they only say that no drain has to wait.
+    fn lets_single_pods_go(&self, workload: WorkloadRef<'_>) -> bool {
+        const SEVERAL: usize = 3;
+        let beside = self.all_budgets().filter(|it| self.distance(it.object, workload.object) <= Distance::Folder);
+        let numbers = beside.filter_map(|budget| self.budget_at_minimum(budget));
+        numbers.filter(|it| (it.expected, it.allowed) == (1, 1)).nth(SEVERAL - 1).is_some()
     }
 
     /// Whether a budget is all that asks for a second pod of a workload. That does not say that two may run: what has to be
