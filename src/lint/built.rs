@@ -320,11 +320,13 @@ impl Project<'_> {
     /// Whether the project has a chart tested with a file of values that is made for that.
     fn tests_chart_with(&self, values: &File) -> bool {
         const SEVERAL: usize = 3;
-        let is_called_so =
-            matches!(values.source.location().rsplit('/').next(), Some("test-values.yaml" | "testing-values.yaml"));
+        let is_called = |file: &File, name: &str| file.source.location().rsplit('/').next() == Some(name);
+        let is_called_so = is_called(values, "test-values.yaml") || is_called(values, "testing-values.yaml");
+        // By such a file chart-testing tries the chart's own values, too.
+        let has_default = || self.files().any(|it| it.is_for_chart_test() && is_called(it, "default-values.yaml"));
         let are_several = || self.files().filter(|file| file.is_only_for_chart_test()).nth(SEVERAL - 1).is_some();
         values.is_for_chart_test() && self.files().any(File::sets_up_chart_tests)
-            || values.is_only_for_chart_test() && (is_called_so || are_several())
+            || values.is_only_for_chart_test() && (is_called_so || are_several() || has_default())
     }
 
     /// Whether nobody applies a folder, or any of those that release a chart.

@@ -838,8 +838,12 @@ fn what_a_chart_only_prints_in_its_tests_is_an_info() {
         std::fs::remove_file(chart.path().join("ct.yaml")).ok();
     }
     std::fs::rename(chart.path().join("ci/prod-values.yaml"), chart.path().join("ci/test-values.yaml")).unwrap();
-    let report = report(chart.path(), &["--isolated", "--select", "pdb-blocks-eviction"]);
-    assert_eq!(report["diagnostics"][0]["severity"], "info", "{report}");
+    assert_eq!(severities(&chart, "pdb-blocks-eviction"), ["info"]);
+    std::fs::remove_file(chart.path().join("ci/test-values.yaml")).unwrap();
+    write("ci/other-values.yaml", "away: 0\n");
+    assert_eq!(severities(&chart, "pdb-blocks-eviction"), ["error"]);
+    write("ci/default-values.yaml", "");
+    assert_eq!(severities(&chart, "pdb-blocks-eviction"), ["info"]);
 }
 
 #[test]

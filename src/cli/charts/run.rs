@@ -67,8 +67,8 @@ impl Run<'_> {
         let undecided = self.given.undecided.clone();
         Some(Rendering {
             name_in_project,
-            takers,
             undecided,
+            takers,
             ..self.render_as(self.given.title(self.layout, self.here))?
         })
     }

@@ -103,7 +103,9 @@ impl Cluster<'_> {
                 && !container.ports.is_empty()
                 && container.ports.iter().all(|it| it.port.known().is_some_and(|port| *port != 80))
         };
-        let is_open = |it: &ContainerRef<'_>| it.image_or_pattern().is_some_and(|it| it.starts_with([':', '_']));
+        let is_open = |it: &ContainerRef<'_>| {
+            it.image_or_pattern().is_some_and(|it| it.starts_with(':') || Image::parse(it).name.starts_with("__"))
+        };
         // Several without a command start different programs, so they are different images.
         let is_one_image = || {
             let all = self.all_workloads().flat_map(|it| self.containers(it));
