@@ -36,8 +36,9 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
         let is_held = |need| matches!(need, Need::Claim(held) if cluster.doubt_about(workload, held).is_none());
         // Two pods with one port of their node never meet there.
         let has_port = obstacles.iter().any(|obstacle| matches!(obstacle.need, Need::HostPort(_)));
-        let takes_turns = has_port && (has_to_move || cluster.is_kept_on_one_node(workload));
-        let harm = if has_port && cluster.is_kept_on_one_node(workload) {
+        let stays = cluster.is_kept_on_one_node(workload);
+        let takes_turns = has_port && (has_to_move || stays);
+        let harm = if has_port && stays {
             "it waits for the port of their node, and the update never ends"
         } else if has_port && has_to_move {
             "it waits for the port on the same node and for the volume on another, and the update never ends"
@@ -45,11 +46,9 @@ pub(super) fn check(cluster: &Cluster, out: &mut Vec<Finding>) {
             "on the same node it waits for the port, on another node it begins with an empty data folder"
         } else if has_to_move && stops_first {
             "on the same node both use one data folder until the first has stopped"
-        } else if (store.is_on_disk() || obstacles.iter().any(|it| is_held(it.need)))
-            && !cluster.is_kept_on_one_node(workload)
-        {
+        } else if (store.is_on_disk() || obstacles.iter().any(|it| is_held(it.need))) && !stays {
             "on another node it waits for the volume and the update never ends, on the same node both use one data folder"
-        } else if store.is_on_node() && !cluster.is_kept_on_one_node(workload) {
+        } else if store.is_on_node() && !stays {
             "on the same node both use one data folder, on another node it begins with an empty one"
         } else if is_gap {
             "the first is stopped while the second still waits for its lock, and for that time nobody answers"

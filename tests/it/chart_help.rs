@@ -2,6 +2,7 @@
 
 use tempfile::TempDir;
 
+use crate::chart_installers::keeping_one;
 use crate::charts::{BUDGET_OF_WEB, WEB, begin_chart, diff, print, release, report, served, severities, web_with};
 
 /// Asserts that the help of a rule's first finding has some words.
@@ -599,11 +600,7 @@ fn a_share_of_none_is_not_empty_to_a_template() {
 
 #[test]
 fn the_default_of_one_pod_is_for_nobody_where_each_script_asks_for_more() {
-    let Some((chart, write)) = begin_chart("charts/web") else { return };
-    write(".git/HEAD", "");
-    write("charts/web/values.yaml", "replicas: 1\n");
-    write("charts/web/templates/web.yaml", &WEB.replace("replicas: 3", "replicas: {{ .Values.replicas }}"));
-    write("charts/web/templates/budget.yaml", &format!("{BUDGET_OF_WEB}  minAvailable: 1\n"));
+    let Some((chart, write)) = keeping_one("replicas", "replicas: 1\n") else { return };
     write("live.yaml", "replicas: 3\n");
     write("charts/web/values-k8s.yaml", "replicas: 3\n");
     for (script, severity) in [

@@ -1,14 +1,22 @@
 //! Charts that Terraform, Skaffold, Ansible and the like install with other values than their own, which are not rendered.
 
+use tempfile::TempDir;
+
 use crate::charts::{BUDGET_OF_WEB, WEB, begin_chart, served, severities};
+
+/// A repository whose chart has a budget that keeps one pod, and as many pods as its values have at a key.
+pub(crate) fn keeping_one(key: &str, values: &str) -> Option<(TempDir, impl Fn(&str, &str) + use<>)> {
+    let (project, write) = begin_chart("charts/web")?;
+    write(".git/HEAD", "");
+    write("charts/web/values.yaml", values);
+    write("charts/web/templates/web.yaml", &WEB.replace("replicas: 3", &format!("replicas: {{{{ .Values.{key} }}}}")));
+    write("charts/web/templates/budget.yaml", &format!("{BUDGET_OF_WEB}  minAvailable: 1\n"));
+    Some((project, write))
+}
 
 /// How severe it is that the defaults of a chart block a drain, beside some files.
 fn beside(files: &[(&str, &str)], severity: &str) {
-    let Some((project, write)) = begin_chart("charts/web") else { return };
-    write(".git/HEAD", "");
-    write("charts/web/values.yaml", "web: {replicas: 1}\n");
-    write("charts/web/templates/web.yaml", &WEB.replace("replicas: 3", "replicas: {{ .Values.web.replicas }}"));
-    write("charts/web/templates/budget.yaml", &format!("{BUDGET_OF_WEB}  minAvailable: 1\n"));
+    let Some((project, write)) = keeping_one("web.replicas", "web: {replicas: 1}\n") else { return };
     write("infra/three.yaml", "web: {replicas: 3}\n");
     write("infra/any.tftpl", "web:\n  replicas: ${pods}\n");
     for (path, text) in files {

@@ -27,7 +27,7 @@ const KEYS: &[Keys] = &[
     Keys { chart: "helmChart", files: &["overrideFiles"], values: &["overrides"] },
 ];
 
-/// How many mappings and lists of a document are looked at: aliases may make any number of a short text.
+/// How many values of a document are looked at: aliases may make any number of a short text.
 const MOST_NODES: usize = 50_000;
 
 /// The releases in a file of a folder.

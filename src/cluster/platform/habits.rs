@@ -53,14 +53,16 @@ const OF_HELPERS: &[&str] = &[
 impl Cluster<'_> {
     /// Whether all that a hook does is to stop a process by a name that nothing ties to its container's server, so that it may be a helper's.
     pub fn may_stop_helper(&self, container: ContainerRef<'_>, stop: &StopAction) -> bool {
-        const OF_SERVERS: &[&str] =
-            &[".jar", "beam", "caddy", "openresty", "php", "python", "ruby", "runserver", "tomcat", "uwsgi"];
-        const OF_SYSTEMS: &[&str] = &["maria", "mongo", "mysql", "postgres", "rabbitmq", "redis", "supervisor"];
+        #[rustfmt::skip]
+        const OF_SERVERS: &[&str] = &[
+            ".jar", "beam", "caddy", "maria", "mongo", "mysql", "openresty", "php", "postgres", "python", "rabbitmq", "redis",
+            "ruby", "runserver", "supervisor", "tomcat", "uwsgi",
+        ];
         const BY_NAME: &[&str] = &["killall", "pkill", "service", "systemctl"];
         let mut words = stop.command.split_whitespace();
         let is_by_name = words.next().is_some_and(|it| BY_NAME.iter().any(|name| it.ends_with(name)));
         let is_tied = |name: &str| {
-            RUNTIMES.iter().chain(OF_SERVERS).chain(OF_SYSTEMS).any(|known| name.contains(known))
+            RUNTIMES.iter().chain(OF_SERVERS).any(|known| name.contains(known))
                 || name.split('.').next() == Some("server")
                 || is_there_for(container.container, name)
                 || name.contains(container.name())

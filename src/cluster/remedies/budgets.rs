@@ -123,14 +123,19 @@ impl Cluster<'_> {
     /// A budget that always lets one pod go, and never two; `None` where its pods cannot be counted or replaced, so that a drain
     /// would wait all the same, and where the only one is meant to stay.
     pub fn one_at_a_time(&self, repair: Repair, budget: Of<'_, Budget>) -> Option<Repair> {
+        self.at_a_time(1, repair, budget)
+    }
+
+    /// The same for any amount.
+    pub(super) fn at_a_time(&self, pods: impl Into<Value>, repair: Repair, budget: Of<'_, Budget>) -> Option<Repair> {
         let helps = self.counts_pods(budget)
             && self.held_under(budget).is_none()
             && !self.keeps_the_only_one(budget)
             && !self.keeps_webhook_alive(budget);
         let spec = budget.spec.as_ref().filter(|_| helps)?.span;
         match budget.limit() {
-            Limit::MinAvailable(_) => Some(repair.replace(spec, &["minAvailable"], "maxUnavailable", 1)),
-            Limit::MaxUnavailable(_) | Limit::Neither => Some(repair.set(spec, &["maxUnavailable"], 1)),
+            Limit::MinAvailable(_) => Some(repair.replace(spec, &["minAvailable"], "maxUnavailable", pods)),
+            Limit::MaxUnavailable(_) | Limit::Neither => Some(repair.set(spec, &["maxUnavailable"], pods)),
             Limit::Unknown => None,
         }
     }

@@ -250,23 +250,17 @@ impl Cluster<'_> {
     /// How a budget comes to let one pod go at a time, or a tenth of so many that drains would crawl.
     fn few_at_a_time(&self, budget: Of<'_, Budget>) -> (String, Option<Repair>) {
         const MANY: i64 = 20;
-        let one = self.one_at_a_time(Repair::risky("write `maxUnavailable: 1`"), budget);
         let has_many = |it: WorkloadRef<'_>| {
             let most = self.most_replicas(it).map(|(most, _)| most).max(self.replicas_of(it).declared);
             most >= Some(MANY) && !it.is_stateful() && !self.may_vote(it)
         };
-        let is_for_many = || self.workloads_of_budget(budget).map(has_many).min() == Some(true);
-        let Some(spec) = budget.spec.as_ref().filter(|_| one.is_some() && is_for_many()) else {
-            return (self.one_at_a_time_advice(budget), one);
-        };
-        let (tenth, write) = ("10%", "write `maxUnavailable: 10%`");
-        let repair = match budget.limit() {
-            Limit::MinAvailable(_) => {
-                Repair::risky(write).replace(spec.span, &["minAvailable"], "maxUnavailable", tenth)
-            }
-            _ => Repair::risky(write).set(spec.span, &["maxUnavailable"], tenth),
-        };
-        (format!("{write}{}", self.without_minimum(budget)), Some(repair))
+        let write = "write `maxUnavailable: 10%`";
+        if self.workloads_of_budget(budget).map(has_many).min() == Some(true)
+            && let Some(tenth) = self.at_a_time("10%", Repair::risky(write), budget)
+        {
+            return (format!("{write}{}", self.without_minimum(budget)), Some(tenth));
+        }
+        (self.one_at_a_time_advice(budget), self.one_at_a_time(Repair::risky("write `maxUnavailable: 1`"), budget))
     }
 
     /// Whether an eviction may cost the pods of a workload more than requests: work that takes long, or what they keep.
